@@ -33,7 +33,7 @@ agent_runs_version_of() {
     local version
     version=$(dpkg-deb --field "$1" Version)
     agent_runs "${version%%-*}"
-    warren status | has "^commit +${version##*.g}"
+    warren status --verbose | has "^commit +${version##*.g}"
 }
 
 upgrade_from_repository() {

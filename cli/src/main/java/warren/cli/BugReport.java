@@ -37,7 +37,7 @@ final class BugReport {
     private static final List<String> DIAGNOSTICS =
             List.of(
                     "doctor",
-                    "peers",
+                    "peers --verbose",
                     "addresses",
                     "endpoint",
                     "trust",
@@ -109,7 +109,7 @@ final class BugReport {
 
     /// If the agent is down or hangs, each further command would fail or time out in the same way.
     private void addDiagnostics() {
-        if (addCommand("status") == Exit.DONE) {
+        if (addCommand("status --verbose") == Exit.DONE) {
             add("agent", () -> console.agent().call(Routes.VERSION).text());
             DIAGNOSTICS.forEach(this::addCommand);
             // `warren containers` would add what the containers share.

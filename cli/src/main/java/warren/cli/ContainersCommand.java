@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,17 @@ import warren.control.text.Printable;
 
 /// `warren containers`: the containers of all nodes.
 final class ContainersCommand {
+    private static final Option VERBOSE =
+            Option.flag(
+                    "--verbose",
+                    "also show where rules come from, and the unlisted names on workers");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "containers",
                     "list the containers of all nodes",
                     List.of(),
-                    List.of(Option.JSON),
+                    List.of(VERBOSE, Option.JSON),
                     ContainersCommand::run);
 
     private ContainersCommand() {}
@@ -69,7 +75,7 @@ final class ContainersCommand {
         } else if (rows.isEmpty()) {
             console.out().println("No containers are attached in this cluster.");
         } else {
-            table(rows).print(console.out());
+            table(rows, arguments.has(VERBOSE)).print(console.report());
         }
         return Exit.DONE;
     }
@@ -108,8 +114,8 @@ final class ContainersCommand {
         return mapper.writeValueAsString(all);
     }
 
-    private static Table table(List<Row> rows) {
-        Map<String, Function<Row, String>> columns = new LinkedHashMap<>();
+    private static Table table(List<Row> rows, boolean verbose) {
+        SequencedMap<String, Function<Row, String>> columns = new LinkedHashMap<>();
         columns.put("CONTAINER", it -> it.container.name());
         columns.put("NODE", it -> it.container.node());
         columns.put("NETWORK", it -> it.container.network());
@@ -121,27 +127,19 @@ final class ContainersCommand {
         if (rows.stream().anyMatch(it -> !it.container.withheld().isEmpty())) {
             columns.put("WITHHELD", it -> String.join(",", it.container.withheld()));
         }
-        if (rows.stream().anyMatch(it -> !hidden(it.container).isEmpty())) {
+        if (verbose && rows.stream().anyMatch(it -> !hidden(it.container).isEmpty())) {
             columns.put("HIDDEN", it -> hidden(it.container));
         }
         if (rows.stream().anyMatch(it -> it.rule != null)) {
             columns.put("ALLOW", Row::allow);
         }
-        if (rows.stream().anyMatch(it -> !it.networkRules().isEmpty())) {
+        if (verbose && rows.stream().anyMatch(it -> !it.networkRules().isEmpty())) {
             columns.put("RULE FROM", Row::origin);
         }
         if (rows.stream().anyMatch(it -> !it.shared.isEmpty())) {
             columns.put("SHARED", it -> prefixes(it.shared));
         }
-        Table table = new Table(columns.keySet().toArray(String[]::new));
-        for (Row row : rows) {
-            table.add(
-                    columns.values().stream()
-                            .map(it -> it.apply(row))
-                            .map(it -> it.isEmpty() ? "-" : it)
-                            .toArray(String[]::new));
-        }
-        return table;
+        return Table.of(rows, columns);
     }
 
     /// The further names that lead to a container, without its short ID.

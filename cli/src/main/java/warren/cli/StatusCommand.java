@@ -15,12 +15,15 @@ final class StatusCommand {
                     "--check",
                     "exit with 1 if there is a problem or this host is not in a cluster");
 
+    private static final Option VERBOSE =
+            Option.flag("--verbose", "also show the commit, keys, capabilities and blocks");
+
     static final Subcommand COMMAND =
             new Subcommand(
                     "status",
                     "show this node's health, cluster and containers",
                     List.of(),
-                    List.of(CHECK, Watch.OPTION, Option.JSON),
+                    List.of(CHECK, VERBOSE, Watch.OPTION, Option.JSON),
                     StatusCommand::run);
 
     private StatusCommand() {}
@@ -35,11 +38,11 @@ final class StatusCommand {
             return Watch.run(
                     console,
                     json,
-                    out -> print(console, console.agent().call(Routes.STATUS), json, out));
+                    out -> print(console, console.agent().call(Routes.STATUS), arguments, out));
         }
         Status status = console.agent().call(Routes.STATUS);
 
-        print(console, status, json, console.out());
+        print(console, status, arguments, console.out());
         PendingRestart.report(console);
         if (arguments.has(CHECK)
                 && (!status.diagnoses().isEmpty() || status.state() != Status.State.JOINED)) {
@@ -52,12 +55,17 @@ final class StatusCommand {
         return Exit.DONE;
     }
 
-    private static void print(Console console, Status status, boolean json, PrintStream out) {
+    private static void print(
+            Console console, Status status, Arguments arguments, PrintStream out) {
         StatusExtras extras = StatusExtras.fetch(console, status);
-        if (json) {
+        if (arguments.has(Option.JSON)) {
             out.println(extras.addTo(status));
         } else {
-            StatusText.print(status, extras, new ReportText(out, console.report().columns()));
+            StatusText.print(
+                    status,
+                    extras,
+                    arguments.has(VERBOSE),
+                    new ReportText(out, console.report().columns()));
         }
     }
 }

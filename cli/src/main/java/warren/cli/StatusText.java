@@ -16,7 +16,7 @@ import warren.control.WorkerRights;
 final class StatusText {
     private StatusText() {}
 
-    static void print(Status status, StatusExtras extras, ReportText report) {
+    static void print(Status status, StatusExtras extras, boolean verbose, ReportText report) {
 
         PrintStream out = report.out();
         NodeStatus node = status.node();
@@ -51,7 +51,7 @@ final class StatusText {
         ExplanationText.printProblems(status.diagnoses(), report);
         if (node != null) {
             out.println();
-            printNode(status, node, extras, report);
+            printNode(status, node, extras, verbose, report);
         } else if (extras.build() != null) {
             out.println();
             out.println("version  " + extras.build().text());
@@ -66,13 +66,6 @@ final class StatusText {
         return peers.idle() == 0 ? line : line + ", " + peers.idle() + " idle";
     }
 
-    private static String version(NodeStatus node) {
-        String version = PeersCommand.version(node.version());
-        return node.capabilities().isEmpty()
-                ? version
-                : version + " (capabilities: " + String.join(", ", node.capabilities()) + ")";
-    }
-
     private static String secret(SecretStatus secret) {
         String epoch = "epoch " + secret.epoch();
         return secret.isDone()
@@ -81,35 +74,36 @@ final class StatusText {
     }
 
     private static void printNode(
-            Status status, NodeStatus node, StatusExtras extras, ReportText report) {
+            Status status,
+            NodeStatus node,
+            StatusExtras extras,
+            boolean verbose,
+            ReportText report) {
         KeyValueTable facts = new KeyValueTable();
         facts.add("node", node.name() + " (" + node.id() + ")");
         facts.add("role", WorkerRights.role(node.worker()));
-        facts.add("version", version(node));
-        if (extras.build() != null) {
-            facts.add("commit", Objects.requireNonNullElse(extras.build().commit(), "unknown"));
-        }
+        facts.add("version", PeersCommand.version(node.version()));
         facts.add("cluster", status.cluster());
         facts.add("network", status.network());
         facts.add("address", node.address());
-        facts.add("public key", node.publicKey());
-        if (status.key() != null) {
-            facts.add("key age", KeyCommand.age(status.key()));
-        }
+
         facts.add("tunnel", node.tunnel());
         if (extras.fastPath() != null) {
             facts.add("fast path", extras.fastPath().summary());
         }
-        facts.add("blocks", String.join(", ", node.blocks()));
+
         facts.add("endpoints", String.join(", ", node.endpoints()));
         facts.add("entry point", extras.entryPoint());
         SecretStatus secret = status.secret();
         if (secret != null) {
-            facts.add("secret", secret(secret));
+            facts.add("secret", verbose || !secret.isDone() ? secret(secret) : null);
             SecretStatus.Schedule schedule = secret.schedule();
             if (schedule != null) {
                 facts.add("secret rotation", SecretCommand.describe(schedule));
             }
+        }
+        if (verbose) {
+            addInternals(status, node, extras, facts);
         }
         facts.print(report);
         if (!status.containers().isEmpty()) {
@@ -120,5 +114,18 @@ final class StatusText {
             }
             table.print(report.out());
         }
+    }
+
+    private static void addInternals(
+            Status status, NodeStatus node, StatusExtras extras, KeyValueTable facts) {
+        if (extras.build() != null) {
+            facts.add("commit", Objects.requireNonNullElse(extras.build().commit(), "unknown"));
+        }
+        facts.add("capabilities", String.join(", ", node.capabilities()));
+        facts.add("public key", node.publicKey());
+        if (status.key() != null) {
+            facts.add("key age", KeyCommand.age(status.key()));
+        }
+        facts.add("blocks", String.join(", ", node.blocks()));
     }
 }

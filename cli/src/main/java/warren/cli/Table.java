@@ -4,8 +4,13 @@ package warren.cli;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import warren.control.ReportText;
 
 /// A table for a terminal: upper-case headers, two spaces between columns, right-aligned numbers,
@@ -13,8 +18,8 @@ import warren.control.ReportText;
 final class Table {
     private static final String GAP = "  ";
 
-    /// The least width of a wrapped column, even if the other columns fill the terminal.
-    private static final int MIN_WRAPPED = 24;
+    /// A cell wraps only between these parts: words, the items of a list, and code in backticks.
+    private static final Pattern PART = Pattern.compile("(?:`[^`]*+`|[^ ,])++,* *|[ ,]+");
 
     private final List<String> headers;
     private final List<Boolean> rightAligned;
@@ -26,6 +31,21 @@ final class Table {
         this.headers = List.of(headers).stream().map(head -> head.replaceFirst("^>", "")).toList();
     }
 
+    /// A table with one row for each item. An empty cell becomes a dash.
+    ///
+    /// @param columns by their headers
+    static <T> Table of(List<T> items, SequencedMap<String, Function<T, String>> columns) {
+        Table table = new Table(columns.keySet().toArray(String[]::new));
+        for (T item : items) {
+            table.add(
+                    columns.values().stream()
+                            .map(it -> it.apply(item))
+                            .map(it -> it.isEmpty() ? "-" : it)
+                            .toArray(String[]::new));
+        }
+        return table;
+    }
+
     void add(String... cells) {
         if (cells.length != headers.size()) {
             throw new IllegalArgumentException(
@@ -35,26 +55,72 @@ final class Table {
     }
 
     void print(PrintStream out) {
+        print(new ReportText(out, ReportText.UNLIMITED));
+    }
+
+    /// Wraps the widest columns until the table fits, or until only single words are left.
+    void print(ReportText report) {
         int[] widths = widths();
+        narrow(widths, report.columns());
         StringBuilder text = new StringBuilder();
         appendLine(text, headers, widths);
         for (List<String> row : rows) {
-            appendLine(text, row, widths);
+            List<List<String>> cells =
+                    IntStream.range(0, widths.length)
+                            .mapToObj(it -> wrap(row.get(it), widths[it]))
+                            .toList();
+            int height = cells.stream().mapToInt(List::size).max().orElse(0);
+            for (int line = 0; line < height; line++) {
+                int at = line;
+                appendLine(
+                        text,
+                        cells.stream().map(it -> at < it.size() ? it.get(at) : "").toList(),
+                        widths);
+            }
         }
-        out.print(text); // at once, because the stream flushes after each line
+        report.out().print(text); // at once, because the stream flushes after each line
     }
 
-    /// Wraps the last column, which must be aligned to the left.
-    void print(ReportText report) {
-        int[] widths = Arrays.copyOf(widths(), headers.size() - 1);
-        int indent = Arrays.stream(widths).map(width -> width + GAP.length()).sum();
-        var wrapped =
-                new ReportText(report.out(), Math.max(report.columns(), indent + MIN_WRAPPED));
-        for (List<String> row : Stream.concat(Stream.of(headers), rows.stream()).toList()) {
-            StringBuilder label = new StringBuilder();
-            appendCells(label, row, widths);
-            wrapped.paragraph(label.toString(), row.getLast());
+    private void narrow(int[] widths, int columns) {
+        int excess = Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - columns;
+        if (excess <= 0) {
+            return;
         }
+        int[] least =
+                IntStream.range(0, widths.length)
+                        .map(it -> rightAligned.get(it) ? widths[it] : longestPart(it))
+                        .toArray();
+        for (; excess > 0; excess--) {
+            IntStream.range(0, widths.length)
+                    .filter(it -> widths[it] > least[it])
+                    .boxed()
+                    .max(Comparator.comparingInt(it -> widths[it]))
+                    .ifPresent(it -> widths[it]--);
+        }
+    }
+
+    private int longestPart(int column) {
+        return rows.stream()
+                .flatMap(row -> PART.matcher(row.get(column)).results())
+                .mapToInt(it -> it.group().stripTrailing().length())
+                .reduce(headers.get(column).length(), Math::max);
+    }
+
+    private static List<String> wrap(String cell, int width) {
+        if (cell.length() <= width) {
+            return List.of(cell);
+        }
+        List<String> lines = new ArrayList<>();
+        String line = "";
+        for (String part : PART.matcher(cell).results().map(MatchResult::group).toList()) {
+            if (!line.isEmpty() && (line + part).stripTrailing().length() > width) {
+                lines.add(line.stripTrailing());
+                line = "";
+            }
+            line += part;
+        }
+        lines.add(line.stripTrailing());
+        return lines;
     }
 
     private int[] widths() {

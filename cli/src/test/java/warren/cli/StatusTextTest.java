@@ -2,6 +2,7 @@
 package warren.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -57,6 +58,7 @@ final class StatusTextTest {
                                                                 "clock",
                                                                 "the clock was set back by 3 days"))),
                                         new StatusExtras(null, null, BUILD),
+                                        false,
                                         out)));
     }
 
@@ -89,6 +91,11 @@ final class StatusTextTest {
                         List.of(
                                 Diagnosis.of("peer", "gamma has not answered"),
                                 Diagnosis.of("disk", "the disk is full")));
+        var extras =
+                new StatusExtras(
+                        new FastPathStatus("auto", true, 1, List.of("not for web: a qdisc")),
+                        null,
+                        BUILD);
         assertEquals(
                 """
                 7 of 9 peers connected, 1 idle
@@ -97,35 +104,29 @@ final class StatusTextTest {
                 problem: gamma has not answered [peer]
                 problem: the disk is full [disk]
 
-                node        alpha (a1b2c3d4e5f6)
-                role        admin
-                version     0.1.0 (capabilities: name-push, networks)
-                commit      0123456789ab
-                cluster     c0ffee
-                network     10.100.0.0/16
-                address     fd00::1
-                public key  qqqq=
-                tunnel      userspace
-                fast path   active for 1 container; not for web: a qdisc
-                blocks      10.100.0.64/26, 10.100.7.3/32
+                node       alpha (a1b2c3d4e5f6)
+                role       admin
+                version    0.1.0
+                cluster    c0ffee
+                network    10.100.0.0/16
+                address    fd00::1
+                tunnel     userspace
+                fast path  active for 1 container; not for web: a qdisc
 
                 CONTAINER  ADDRESS
                 web        10.100.0.65
                 database   10.100.7.3
                 """,
-                printed(
-                        out ->
-                                StatusText.print(
-                                        status,
-                                        new StatusExtras(
-                                                new FastPathStatus(
-                                                        "auto",
-                                                        true,
-                                                        1,
-                                                        List.of("not for web: a qdisc")),
-                                                null,
-                                                BUILD),
-                                        out)));
+                printed(out -> StatusText.print(status, extras, false, out)));
+        assertTrue(
+                printed(out -> StatusText.print(status, extras, true, out))
+                        .contains(
+                                """
+                commit        0123456789ab
+                capabilities  name-push, networks
+                public key    qqqq=
+                blocks        10.100.0.64/26, 10.100.7.3/32
+                """));
     }
 
     @Test
@@ -172,15 +173,46 @@ final class StatusTextTest {
                                 null));
         assertEquals(
                 """
-                NAME             ID        STATE  PATH    ENDPOINT         HANDSHAKE  RECEIVED   SENT   MTU  VERSION  CAPABILITIES        ROLE   BLOCKS
-                beta             b1b2c3d4  alive  direct  192.0.2.2:51820        7 s   1.5 MiB  512 B  1420  0.1.0    name-push,networks  admin  10.100.0.0/26
-                gamma-in-berlin  c1b2c3d4  dead   none    -                    never       0 B  148 B  1280  unknown  -                   admin  -
+                NAME             ID        ROLE   STATE  PATH    ENDPOINT         HANDSHAKE
+                beta             b1b2c3d4  admin  alive  direct  192.0.2.2:51820        7 s
+                gamma-in-berlin  c1b2c3d4  admin  dead   none    -                    never
                 problem: cannot read gossip datagrams sent by beta
                 """,
-                printed(out -> PeersCommand.print(peers, out)));
+                printed(out -> PeersCommand.print(peers, false, out)));
+        assertTrue(
+                printed(out -> PeersCommand.print(peers.subList(0, 1), false, out))
+                        .startsWith("NAME  ROLE   STATE  PATH    ENDPOINT         HANDSHAKE\n"));
+        assertTrue(
+                printed(out -> PeersCommand.print(peers, true, out))
+                        .contains(
+                                "7 s   1.5 MiB  512 B  1420  0.1.0    k=          name-push,networks  10.100.0.0/26\n"));
         assertEquals(
                 "No peers: this is the only node in the cluster.\n",
-                printed(out -> PeersCommand.print(List.of(), out)));
+                printed(out -> PeersCommand.print(List.of(), false, out)));
+    }
+
+    @Test
+    void aWideTableWrapsItsListsAndKeepsItsNamesWhole() {
+        Table table = new Table("CONTAINER", ">SIZE", "ALIASES", "ALLOW");
+        table.add(
+                "a-long-container-name",
+                "1.5 KiB",
+                "db,primary,postgres",
+                "web:5432, backup, *:9187");
+        table.add("web", "0 B", "-", "*");
+
+        assertEquals(
+                """
+                CONTAINER                 SIZE  ALIASES      ALLOW
+                a-long-container-name  1.5 KiB  db,primary,  web:5432,
+                                                postgres     backup,
+                                                             *:9187
+                web                        0 B  -            *
+                """,
+                printed(out -> table.print(new ReportText(out.out(), 56))));
+        assertTrue(
+                printed(out -> table.print(new ReportText(out.out(), 1)))
+                        .contains("a-long-container-name  1.5 KiB  db,       web:5432,\n"));
     }
 
     @Test
