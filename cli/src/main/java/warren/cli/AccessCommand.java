@@ -14,7 +14,7 @@ import warren.control.Outcome;
 import warren.control.Routes;
 import warren.control.text.NameList;
 
-/// `warren access set`, `list` and `remove`.
+/// `warren access set`, `list` and `remove`. [SuggestCommand] has the fourth action.
 final class AccessCommand {
     private static final int NODES_SHOWN = 20;
 
@@ -22,8 +22,8 @@ final class AccessCommand {
             new Subcommand(
                     "access",
                     "choose who may connect to a name, on all nodes",
-                    List.of("set|list|remove", "[NAME]", "[RULE]"),
-                    List.of(Option.NETWORK, Option.IF_NEEDED, Option.JSON),
+                    List.of("set|list|remove|suggest", "[NAME]", "[RULE]"),
+                    List.of(Option.NETWORK, SuggestCommand.FOR, Option.IF_NEEDED, Option.JSON),
                     AccessCommand::run);
 
     private AccessCommand() {}
@@ -34,12 +34,14 @@ final class AccessCommand {
             case "set" -> set(arguments, console);
             case "list", "ls" -> list(arguments, console);
             case "remove", "rm" -> remove(arguments, console);
-            default -> throw new UsageException("expected set, list or remove");
+            case "suggest" -> SuggestCommand.run(arguments, console);
+            default -> throw new UsageException("expected set, list, remove or suggest");
         };
     }
 
     private static int set(Arguments arguments, Console console)
             throws IOException, UsageException {
+        arguments.requireOnly(3, Option.NETWORK, Option.IF_NEEDED, Option.JSON);
         var request =
                 new AccessRequest(
                         arguments.requiredOperand(1, "NAME"),

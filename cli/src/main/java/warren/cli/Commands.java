@@ -39,6 +39,8 @@ final class Commands {
                             StatusCommand.COMMAND,
                             PeersCommand.COMMAND,
                             ContainersCommand.COMMAND,
+                            ConnectionsCommand.COMMAND,
+                            EventsCommand.COMMAND,
                             AddressesCommand.COMMAND,
                             WebCommand.COMMAND),
                     new Group(

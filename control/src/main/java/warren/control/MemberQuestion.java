@@ -19,6 +19,7 @@ public record MemberQuestion(Ask ask, String node, @Nullable String target, @Nul
         RULES,
         PLACEMENT,
         INVITATIONS,
-        CONFIRMATION
+        CONFIRMATION,
+        TRAFFIC
     }
 }

@@ -243,6 +243,20 @@ public final class Routes {
                     object(AccessChange.class),
                     CHANGE_TIMEOUT);
 
+    public static final Route<AccessRequest, ClientReport> RECENT_CLIENTS =
+            post(
+                    "/v1/access/clients",
+                    object(AccessRequest.class),
+                    object(ClientReport.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<ConnectionsRequest, ConnectionReport> CONNECTIONS =
+            post(
+                    "/v1/connections",
+                    object(ConnectionsRequest.class),
+                    object(ConnectionReport.class),
+                    CHANGE_TIMEOUT);
+    public static final Route<Empty, EventReport> EVENTS =
+            get("/v1/events", object(EventReport.class), QUICK);
     public static final Route<Empty, List<ExposedStatus>> EXPOSED =
             get("/v1/exposed", array(ExposedStatus.class), QUICK);
     public static final Route<ExposeRequest, Outcome<ExposedStatus>> ADD_EXPOSED =

@@ -9,6 +9,7 @@ import warren.agent.diagnostics.doctor.JoinPortCheck;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.remote.WorkerRequests;
+import warren.agent.diagnostics.traffic.TrafficPages;
 import warren.agent.diagnostics.why.Explainer;
 import warren.agent.diagnostics.why.observe.EndInspector;
 import warren.agent.diagnostics.why.observe.PortInspector;
@@ -35,7 +36,8 @@ record DiagnosticHandler(
         Placements placements,
         RuleList ruleList,
         CancelledInvitations invitations,
-        RuleConfirmations confirmations) {
+        RuleConfirmations confirmations,
+        TrafficPages traffic) {
     /// How long to wait for the response to a request that is forwarded for another member.
     private static final Duration FORWARD_TIMEOUT = Duration.ofMillis(800);
 
@@ -60,6 +62,7 @@ record DiagnosticHandler(
             case Request.Access access -> ports.handle(access).json();
             case Request.Rules(var addresses) -> Message.json(ruleList.handle(addresses));
             case Request.Invitations(var evicted) -> Message.json(invitations.handle(evicted));
+            case Request.Traffic page -> traffic.handle(sender.id(), page).json();
             case Request.Confirmation rule -> confirmations.handle(rule).json();
             case Request.Knock(var node, var mayBeBehindNat) ->
                     joinPort.connectTo(member(node), mayBeBehindNat)

@@ -19,6 +19,7 @@ import warren.agent.diagnostics.status.HealthAssessor;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.PeerTester;
 import warren.agent.diagnostics.status.StatusReport;
+import warren.agent.diagnostics.traffic.TrafficFeature;
 import warren.agent.diagnostics.why.Explainer;
 import warren.agent.diagnostics.why.observe.EndInspector;
 import warren.agent.diagnostics.why.observe.Observer;
@@ -38,6 +39,8 @@ import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.peer.PathLoop;
 import warren.agent.membership.websocket.EntryDialing;
 import warren.agent.naming.access.Admissions;
+import warren.agent.naming.access.NetworkChoice;
+import warren.agent.naming.access.RefusedFlows;
 import warren.agent.naming.names.Names;
 import warren.agent.reconcile.RuleProgress;
 import warren.agent.reconcile.fastpath.FastPathStep;
@@ -62,6 +65,7 @@ public final class DiagnosticsFeature implements Feature {
     private final PathPing ping;
     private final PathMatrix matrix;
     private final DiagnosticHandler handler;
+    private final TrafficFeature traffic;
     private final Doctor doctor;
     private final HealthAssessor health;
 
@@ -105,6 +109,11 @@ public final class DiagnosticsFeature implements Feature {
         this.ping = new PathPing(host, map, report, client, targets);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         var joinPort = new JoinPortCheck(host, map, client);
+        this.traffic =
+                new TrafficFeature(
+                        client,
+                        new NetworkChoice(core, names),
+                        new RefusedFlows(map, core.filter(), admissions));
         this.handler =
                 new DiagnosticHandler(
                         joinPort,
@@ -117,7 +126,8 @@ public final class DiagnosticsFeature implements Feature {
                         placements,
                         ruleList,
                         invitations,
-                        confirmations);
+                        confirmations,
+                        traffic.pages());
         var entryPoint = new EntryPointCheck(host, client, EntryDialing.proxies(core.config()));
         this.doctor =
                 new Doctor(
@@ -142,6 +152,7 @@ public final class DiagnosticsFeature implements Feature {
         registry.addRoute(Routes.MATRIX, matrix::collect);
         registry.addRoute(Routes.PING, request -> ping.ping(request.node()));
         registry.addMetrics(metrics);
+        traffic.register(registry);
     }
 
     public RuleConfirmations confirmations() {

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
-import warren.agent.diagnostics.remote.AsyncResult;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.machine.container.Protection;
@@ -33,7 +32,7 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
     private static final int MAX_TEXT = 1500;
 
     /// How many nodes are asked at once, each on its own thread.
-    private static final int BATCH = 32;
+    private static final int THREADS = 32;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -46,15 +45,20 @@ record RuleList(Host host, LiveMap map, Names names, DiagnosticClient client) {
             byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(address);
         }
         long deadlineNanos = host.nanoTime() + TIMEOUT.toNanos();
+        Map<NodeId, List<ContainerRule>> fetched =
+                client.inPool(
+                        List.copyOf(byNode.keySet()),
+                        THREADS,
+                        TIMEOUT,
+                        it -> fetch(it, byNode.getOrDefault(it, List.of()), deadlineNanos));
         List<ContainerRule> all = new ArrayList<>();
-        for (var batch : byNode.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-            List<AsyncResult<List<ContainerRule>>> results = new ArrayList<>();
-            for (var node : batch) {
-                results.add(
-                        client.async(() -> fetch(node.getKey(), node.getValue(), deadlineNanos)));
-            }
-            AsyncResult.collect(host, results, TIMEOUT.multipliedBy(2)).forEach(all::addAll);
-        }
+        // After the deadline, `fetch` lists the containers without their rules.
+        byNode.forEach(
+                (node, addresses) ->
+                        all.addAll(
+                                Objects.requireNonNullElseGet(
+                                        fetched.get(node),
+                                        () -> fetch(node, addresses, host.nanoTime()))));
         return all;
     }
 

@@ -20,6 +20,8 @@ final class AdminRoutes {
                         Routes.CREATE_DIALED_INVITATION,
                         Routes.CREATE_WORKER_INVITATION,
                         Routes.MATRIX,
+                        Routes.CONNECTIONS,
+                        Routes.RECENT_CLIENTS,
                         Routes.ROTATE_SECRET,
                         Routes.EVICT,
                         Routes.FORCE_EVICT,

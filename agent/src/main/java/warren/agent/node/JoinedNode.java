@@ -86,6 +86,7 @@ final class JoinedNode implements AutoCloseable {
         try {
             events = core.host().watch(components::kernelChanged);
             components.gossip.start();
+            components.events.start();
             // Invitations are checked against the evictions, which gossip has now loaded.
             components.joins.server.open(core.config().joinPort());
             components.dataPlane.webSockets.start();
@@ -133,6 +134,7 @@ final class JoinedNode implements AutoCloseable {
         try (Kernel _ = core.kernel();
                 components.attacher;
                 Closeable _ = components.dataPlane.paths::stop;
+                Closeable _ = components.events::stop;
                 Closeable _ = components.gossip::stop;
                 Closeable _ = components.secretRotator::stop;
                 components.dataPlane.names;

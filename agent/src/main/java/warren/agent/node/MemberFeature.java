@@ -3,6 +3,8 @@ package warren.agent.node;
 
 import java.io.IOException;
 import java.util.List;
+import warren.agent.base.problem.ProblemCode;
+import warren.agent.diagnostics.events.EventFeature;
 import warren.agent.diagnostics.status.DuplicateNodes;
 import warren.agent.diagnostics.status.StatusReport;
 import warren.agent.diagnostics.status.VersionReport;
@@ -23,7 +25,8 @@ import warren.control.Routes;
 import warren.control.SecretStatus;
 
 /// Implements `warren secret` and `evict`. Thread-safe.
-record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) implements Feature {
+record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report, EventFeature events)
+        implements Feature {
     @Override
     public void register(Registry registry) {
         GossipLoop gossip = core.gossip();
@@ -32,7 +35,9 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
         registry.addRoute(Routes.ROTATE_SECRET, _ -> rotate());
         registry.addRoute(Routes.EVICT, this::evictAsMember);
         registry.addRoute(Routes.FORCE_EVICT, this::evict);
-        registry.addFindings(Check.MEMBER, core.rejoiner()::problems);
+        registry.addFindings(
+                Check.MEMBER,
+                () -> core.rejoiner().problems().stream().map(this::withTime).toList());
         registry.addFindings(
                 Check.MEMBER,
                 () -> DuplicateNodes.sameIdentity(gossip.status().clones(), gossip.view()));
@@ -40,6 +45,13 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report) 
                 Check.MEMBER,
                 () -> VersionReport.problems(gossip.status().unreadable(), core.map().get()));
         registry.addFindings(Check.MEMBER, gossip::problems);
+    }
+
+    private Diagnosis withTime(Diagnosis problem) {
+        String time = ProblemCode.EVICTED.matches(problem) ? events.evictedAt() : null;
+        return time == null
+                ? problem
+                : problem.because("this node learned of its eviction at " + time);
     }
 
     private SecretStatus rotate() throws IOException {

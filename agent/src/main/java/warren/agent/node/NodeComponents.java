@@ -11,6 +11,7 @@ import warren.agent.base.store.NodeFiles;
 import warren.agent.base.store.SavedNode;
 import warren.agent.base.store.SettingsFile;
 import warren.agent.diagnostics.DiagnosticsFeature;
+import warren.agent.diagnostics.events.EventFeature;
 import warren.agent.diagnostics.status.HostChecks;
 import warren.agent.diagnostics.status.RouteHealth;
 import warren.agent.diagnostics.status.StatusReport;
@@ -35,6 +36,7 @@ import warren.agent.membership.member.MemberListener;
 import warren.agent.membership.member.SecretRotator;
 import warren.agent.naming.access.AccessFeature;
 import warren.agent.naming.access.NetworkChoice;
+import warren.agent.naming.access.RefusedFlows;
 import warren.agent.naming.discovery.DiscoveryFeature;
 import warren.agent.node.rules.NetworkRuleFeature;
 import warren.agent.node.setup.RepeatedJoin;
@@ -70,6 +72,7 @@ final class NodeComponents {
     final RepeatedJoin repeatedJoin;
     final StatusReport report;
     final DiagnosticsFeature diagnostics;
+    final EventFeature events;
 
     private final RouteHealth routes;
     private final NetworkChoice networkChoice;
@@ -108,6 +111,11 @@ final class NodeComponents {
         reconciler = dataPlane.reconciler;
 
         Attachments attachments = dataPlane.attachments;
+        events =
+                new EventFeature(
+                        core,
+                        dataPlane.names,
+                        new RefusedFlows(map, core.filter(), dataPlane.access::inForce));
         discovery = new DiscoveryFeature(core);
         docker = new DockerEngine(core, attachments, discovery.own());
         gossip.networks().onChange(docker::wake);
@@ -161,7 +169,7 @@ final class NodeComponents {
     /// `status` lists the findings about one subject in this order.
     private List<Feature> features() {
         return List.of(
-                new MemberFeature(core, reconciler, report),
+                new MemberFeature(core, reconciler, report, events),
                 new ForgetFeature(core, reconciler),
                 new TrustFeature(core, dataPlane.trusted, dataPlane.publisher, reconciler),
                 dataPlane,
@@ -185,6 +193,7 @@ final class NodeComponents {
                 new NetworkRuleFeature(core, networkChoice, diagnostics.confirmations()),
                 new AccessFeature(core.map(), core.filter(), dataPlane.grants),
                 dataPlane.fastPath,
+                events,
                 diagnostics);
     }
 
@@ -214,6 +223,12 @@ final class NodeComponents {
         @Override
         public void membersChanged() {
             reconciler.wake();
+            events.wake();
+        }
+
+        @Override
+        public void admitted(NodeRecord joiner, IpAddress source) {
+            events.admitted(joiner, source);
         }
 
         @Override

@@ -22,12 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
+import warren.agent.machine.firewall.FlowGroup;
 import warren.cluster.node.FastCurves;
 import warren.control.DetachRequest;
 import warren.control.ErrorResponse;
 import warren.control.RefusedException;
 import warren.control.Route;
 import warren.control.Routes;
+import warren.linux.conntrack.Flow;
+import warren.net.IpAddress;
 
 /// Compares the JSON of every route with a snapshot, because programs depend on that JSON. After a
 /// deliberate change, run this test with `-Dwarren.update=true`, and review the snapshot.
@@ -123,6 +126,17 @@ final class RouteJsonTest {
                 "{'container':{'name':'db','netns':'/run/netns/db'},'allow':'web:5432'}");
         agents.pass(Duration.ofSeconds(20));
         get(a, "containers", "rules", "shared", "addresses", "fast-path");
+        IpAddress db = IpAddress.parse(b.status().containers().getFirst().address());
+        IpAddress web = IpAddress.parse(a.status().containers().getFirst().address());
+        var request = new Flow(TrafficFixture.TCP, web, 40_000, db, 5432);
+        b.host()
+                .namespaces()
+                .conntrack
+                .put(db, List.of(TrafficFixture.entry(request, request.reversed(), true)));
+        b.host().filter().refusals.add(FlowGroup.of(web, db, TrafficFixture.TCP, 22));
+        post(a, "connections", "{}");
+        post(a, "access/clients", "{'name':'db'}");
+        get(a, "events");
     }
 
     private void promote(Agents.Agent a) throws IOException {

@@ -38,8 +38,10 @@ public sealed interface JoinAction {
     /// Both sides: the exchange failed. Send what is left, then close the stream.
     ///
     /// @param message one sentence for the user
-    /// @param sequence for [JoinFailure#OUTRUN] the number that a new record must exceed; else 0
-    record Failed(JoinFailure reason, String message, long sequence) implements JoinAction {}
+    /// @param argument for [JoinFailure#OUTRUN], the number that a new record must exceed. For
+    ///     [JoinFailure#EVICTED], the last eight bytes of the evicting node's ID if the member has
+    ///     sent them. Otherwise 0
+    record Failed(JoinFailure reason, String message, long argument) implements JoinAction {}
 
     /// Responder: the joining node has everything; close the stream.
     record Done() implements JoinAction {}

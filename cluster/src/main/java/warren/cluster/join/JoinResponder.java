@@ -66,6 +66,11 @@ public final class JoinResponder implements AutoCloseable {
 
         boolean isEvicted(NodeId id);
 
+        /// The node that has signed a node's eviction; null if that is unknown.
+        default @Nullable NodeId evictedBy(NodeId id) {
+            return null;
+        }
+
         /// Whether a node that proves only an older secret may get the newest.
         boolean isMember(NodeRecord record);
 
@@ -207,7 +212,7 @@ public final class JoinResponder implements AutoCloseable {
         Denial denial = checkAccess(Objects.requireNonNull(joiner), false);
         if (denial != null) {
             List<JoinAction> steps = new ArrayList<>();
-            deny(denial, 0, steps);
+            denyAccess(denial, Objects.requireNonNull(joiner), steps);
             return steps.iterator();
         }
         List<KnownNode> known = membership.known();
@@ -406,7 +411,7 @@ public final class JoinResponder implements AutoCloseable {
         ClusterSecret newest = membership.epochs().getFirst().clusterSecret();
         Denial denial = checkAccess(record, mayBeNew(record, newest));
         if (denial != null) {
-            deny(denial, 0, steps);
+            denyAccess(denial, record, steps);
             return;
         }
         if (newer != null
@@ -477,6 +482,11 @@ public final class JoinResponder implements AutoCloseable {
     private void refuse(JoinFailure reason, List<JoinAction> steps) {
         steps.add(new JoinAction.Send(JoinChannel.handshakeFrame(JoinLayout.FRAME_REFUSED, EMPTY)));
         fail(reason, steps);
+    }
+
+    private void denyAccess(Denial denial, NodeRecord record, List<JoinAction> steps) {
+        NodeId author = membership.evictedBy(record.id());
+        deny(denial, author == null ? 0 : author.low(), steps);
     }
 
     private void deny(Denial denial, long argument, List<JoinAction> steps) {

@@ -32,7 +32,9 @@ public enum Capability {
     NETWORK_RULES(7),
 
     /// Enforces the limits of workers.
-    WORKERS(8);
+    WORKERS(8),
+    /// Lists its recent traffic for `warren connections`.
+    TRAFFIC(9);
 
     private final int bit;
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');

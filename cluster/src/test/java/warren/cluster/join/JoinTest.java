@@ -282,7 +282,7 @@ final class JoinTest {
                 assertInstanceOf(
                         JoinAction.Failed.class, run(initiator(SECRET), responder()).getLast());
         assertEquals(JoinFailure.OUTRUN, failed.reason());
-        assertEquals(41, failed.sequence());
+        assertEquals(41, failed.argument());
         assertTrue(installed.isEmpty());
     }
 

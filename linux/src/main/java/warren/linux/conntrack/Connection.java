@@ -12,6 +12,8 @@ import warren.net.IpAddress;
 /// @param labelled whether it has any conntrack label
 /// @param secondsOpen how long the entry lasts without traffic, if it is a UDP flow or a TCP
 ///     connection that can still carry data; otherwise 0
+/// @param replied whether the other side has sent a packet
+/// @param bytes of both directions; 0 unless accounting was on when the entry was created
 /// @param key the attributes that identify it to the kernel
 public record Connection(
         Flow request,
@@ -21,6 +23,8 @@ public record Connection(
         boolean assured,
         boolean labelled,
         int secondsOpen,
+        boolean replied,
+        long bytes,
         Key key) {
     /// @param tuple the value of `CTA_TUPLE_ORIG`; not empty
     public record Key(int family, ByteBuffer tuple, int zone) {}

@@ -32,6 +32,9 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_STATUS = 3;
     private static final int CTA_PROTOINFO = 4;
     private static final int CTA_TIMEOUT = 7;
+    private static final int CTA_COUNTERS_ORIG = 9;
+    private static final int CTA_COUNTERS_REPLY = 10;
+    private static final int CTA_COUNTERS_BYTES = 2;
     private static final int CTA_ZONE = 18;
     private static final int CTA_LABELS = 22;
     private static final int CTA_TUPLE_IP = 1;
@@ -75,15 +78,25 @@ public final class ConnectionTable implements AutoCloseable {
     /// buckets of the host's table, which takes several milliseconds.
     public List<Connection> find(Predicate<Connection> wanted) throws IOException {
         List<Connection> found = new ArrayList<>();
+        scan(
+                it -> {
+                    if (wanted.test(it)) {
+                        found.add(it);
+                    }
+                });
+        return found;
+    }
+
+    /// Like [#find], but keeps no entry.
+    public void scan(Consumer<Connection> receiver) throws IOException {
         socket.scan(
                 request("list conntrack", IPCTNL_MSG_CT_GET, PayloadWriter.netfilter(0)),
                 message -> {
                     Connection connection = decode(message.payload());
-                    if (connection != null && wanted.test(connection)) {
-                        found.add(connection);
+                    if (connection != null) {
+                        receiver.accept(connection);
                     }
                 });
-        return found;
     }
 
     /// The default zone's entry that has this flow in either direction; null if there is none.
@@ -209,6 +222,7 @@ public final class ConnectionTable implements AutoCloseable {
         int zone = 0;
         int timeout = 0;
         int tcpState = 0;
+        long bytes = 0;
         boolean labelled = false;
         for (AttributeReader each = in.attributes(); each.next(); ) {
             switch (each.type()) {
@@ -218,6 +232,7 @@ public final class ConnectionTable implements AutoCloseable {
                 case CTA_ZONE -> zone = each.big16();
                 case CTA_TIMEOUT -> timeout = Integer.reverseBytes(each.u32());
                 case CTA_PROTOINFO -> tcpState = tcpState(each.nested());
+                case CTA_COUNTERS_ORIG, CTA_COUNTERS_REPLY -> bytes += bytes(each.nested());
                 case CTA_LABELS -> labelled = true;
                 default -> {}
             }
@@ -241,7 +256,13 @@ public final class ConnectionTable implements AutoCloseable {
                 (status & IPS_ASSURED) != 0,
                 labelled,
                 open ? timeout : 0,
+                (status & IPS_SEEN_REPLY) != 0,
+                bytes,
                 new Connection.Key(family, ByteBuffer.wrap(original), zone));
+    }
+
+    private static long bytes(AttributeReader counters) {
+        return counters.seek(CTA_COUNTERS_BYTES) ? Long.reverseBytes(counters.u64()) : 0;
     }
 
     /// 0 for another protocol.

@@ -67,6 +67,7 @@ import warren.tunnel.files.TimestampFiles;
 /// | `grants`          | the addresses that other nodes' rules admit | reconcile loop          |
 /// | `name-claims`     | the names that sets of data hold or lack    | Docker, reconcile loop  |
 /// | `compose-services`| the Compose services that have containers   | Docker loop             |
+/// | `events.json`     | what `warren events` lists                  | events loop             |
 /// | `interface`       | the `interface` setting and the name in use | init, join, start       |
 /// | `docker`          | empty; exists if Docker is enabled          | `docker enable`         |
 /// | `cni`             | empty; exists if CNI is enabled             | `cni enable`            |
@@ -124,6 +125,7 @@ public record NodeFiles(StateDirectory directory) {
     public static final String PROTECTED_NAMES = "protected-names";
     public static final String DOCKER_STRANDED = "docker-stranded";
     public static final String STRANDED = "stranded.json";
+    public static final String EVENTS = "events.json";
     public static final String GRANTS = "grants";
     public static final String NAME_CLAIMS = "name-claims";
     public static final String COMPOSE_SERVICES = "compose-services";
@@ -365,6 +367,7 @@ public record NodeFiles(StateDirectory directory) {
                         EXPOSED,
                         RULES,
                         GRANTS,
+                        EVENTS,
                         COMPOSE_SERVICES,
                         INVITATIONS,
                         WORKER_INVITATIONS,

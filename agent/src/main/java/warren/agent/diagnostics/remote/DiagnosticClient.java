@@ -6,8 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.host.DiagnosticDatagram;
@@ -177,6 +182,35 @@ public record DiagnosticClient(
                     }
                 });
         return result;
+    }
+
+    /// Runs the work for each item, on a limited number of threads. Starts no work after the
+    /// timeout.
+    ///
+    /// @return the results that are not null and are ready within twice the timeout
+    public <T, R> Map<T, R> inPool(
+            List<T> items, int threads, Duration timeout, Function<T, @Nullable R> work) {
+        Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
+        Map<T, R> results = new ConcurrentHashMap<>();
+        long startNanos = host.nanoTime();
+        Supplier<Boolean> worker =
+                () -> {
+                    for (T item = waiting.poll();
+                            item != null && host.nanoTime() - startNanos < timeout.toNanos();
+                            item = waiting.poll()) {
+                        R result = work.apply(item);
+                        if (result != null) {
+                            results.put(item, result);
+                        }
+                    }
+                    return true;
+                };
+        List<AsyncResult<Boolean>> running = new ArrayList<>();
+        while (running.size() < Math.min(threads, items.size())) {
+            running.add(async(worker::get));
+        }
+        AsyncResult.await(host, running, timeout.multipliedBy(2));
+        return Map.copyOf(results);
     }
 
     public interface Work<T, R> {

@@ -3,6 +3,8 @@ package warren.agent.diagnostics.remote;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Ports;
 import warren.cluster.network.NetworkEntry;
@@ -23,6 +25,7 @@ import warren.control.Placement;
 import warren.control.PortReport;
 import warren.control.Route;
 import warren.control.RuleConfirmation;
+import warren.control.TrafficPage;
 import warren.net.IpAddress;
 
 /// A diagnostic request to another agent, whose response is an `R`. No request changes any state.
@@ -168,6 +171,40 @@ public sealed interface Request<R> {
         }
     }
 
+    /// Asks for one page of the receiver's recent traffic.
+    ///
+    /// @param survey a random number that is the same for all pages of one list
+    /// @param containers the receiver reads only their conntrack tables; null for all
+    record Traffic(long survey, int page, @Nullable List<IpAddress> containers)
+            implements Request<TrafficPage> {
+        @Override
+        public Encoded<TrafficPage> encode() {
+            String addresses =
+                    containers == null
+                            ? null
+                            : containers.stream()
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining(","));
+            return new Encoded<>(
+                    new MemberQuestion(
+                            Ask.TRAFFIC, String.valueOf(survey), addresses, String.valueOf(page)),
+                    json -> Message.read(TrafficPage.class, json));
+        }
+
+        private static Traffic decode(MemberQuestion question) {
+            String addresses = question.target();
+            return new Traffic(
+                    Long.parseLong(question.node()),
+                    Integer.parseUnsignedInt(String.valueOf(question.by())),
+                    addresses == null
+                            ? null
+                            : Stream.of(addresses.split(","))
+                                    .filter(it -> !it.isEmpty())
+                                    .map(IpAddress::parse)
+                                    .toList());
+        }
+    }
+
     private static <R extends Message> Encoded<R> encoded(
             Ask ask, Object node, @Nullable String target, Class<R> response) {
         return new Encoded<>(
@@ -194,6 +231,7 @@ public sealed interface Request<R> {
                 case ACCESS -> Access.decode(node, target);
                 case RULES -> new Rules(List.of(target.split(",", -1)));
                 case PLACEMENT -> new Locate(target);
+                case TRAFFIC -> Traffic.decode(question);
                 case INVITATIONS -> new Invitations(NodeId.parse(node));
                 case CONFIRMATION ->
                         new Confirmation(

@@ -32,6 +32,7 @@ public record WorkerRequests(NetworkMap map, NodeRecord sender) {
                     Request.Rules _,
                     Request.Locate _,
                     Request.Invitations _,
+                    Request.Traffic _,
                     Request.Confirmation _ ->
                     WorkerPolicy.accepts(sender, WorkerPolicy.Input.INVENTORY);
         };

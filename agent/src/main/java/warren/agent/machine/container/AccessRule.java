@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.control.text.Spelling;
 import warren.control.text.UserText;
@@ -86,6 +87,26 @@ public record AccessRule(List<Entry> entries) {
         }
     }
 
+    /// Checks the name for which a request wants a rule, and returns it in lower case. It may be
+    /// `*`.
+    public static String subjectOf(String name) throws RefusedException {
+        List<Entry> entries;
+        try {
+            entries = parse(name).entries();
+        } catch (IllegalArgumentException _) {
+            entries = List.of();
+        }
+        if (entries.size() != 1 || !entries.getFirst().ports().equals(Ports.ALL)) {
+            throw Diagnosis.of(
+                            "a rule is for one short name of a container or device, without a port, or for '*'")
+                    .fix(
+                            "name the server first, and then its clients with their ports",
+                            "warren access set db web:5432,backup")
+                    .refusal();
+        }
+        return entries.getFirst().name();
+    }
+
     private static Entry entry(String word) {
         String name = word.split("[:/]", 2)[0];
         try {
@@ -94,6 +115,16 @@ public record AccessRule(List<Entry> entries) {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "invalid entry \"" + word + "\" in the access rule: " + e.getMessage(), e);
+        }
+    }
+
+    /// Whether an entry can have this name, other than `*`.
+    public static boolean isName(String name) {
+        try {
+            requireName(name);
+            return !name.equals(ANYONE);
+        } catch (IllegalArgumentException _) {
+            return false;
         }
     }
 

@@ -3,6 +3,8 @@ package warren.agent.machine.dns;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.ContainerDnsRules;
+import warren.agent.machine.kernel.Conntrack;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
@@ -24,6 +27,8 @@ import warren.net.IpAddress;
 /// The resolver in one container's network namespace: its sockets and its redirect rules. The
 /// sockets keep the namespace alive until [#close]. Guarded by [ContainerResolvers].
 final class NamespaceResolver implements Closeable {
+    private static final Logger LOG = System.getLogger(NamespaceResolver.class.getName());
+
     /// A socket on 127.0.0.11 in `/proc/net/udp`, on a little-endian machine.
     private static final String DOCKER_SOCKET = ": 0B00007F:";
 
@@ -51,6 +56,7 @@ final class NamespaceResolver implements Closeable {
         this.addresses = attachments.stream().map(Container::address).toList();
         try (NetworkNamespace namespace = sockets.openNamespace()) {
             enableLoopback(namespace);
+            countBytes(namespace);
             boolean isDocker =
                     attachments.getFirst().isDocker()
                             || namespace.run(NamespaceResolver::hasDockerSocket);
@@ -82,6 +88,20 @@ final class NamespaceResolver implements Closeable {
             if (loopback != null) {
                 inside.linkSet(loopback.index(), LinkSettings.NONE.withUp(true));
             }
+        }
+    }
+
+    /// The DNS rules make the namespace track its connections, which `warren connections` lists.
+    private static void countBytes(NetworkNamespace namespace) {
+        try {
+            boolean _ =
+                    namespace.run(
+                            () -> {
+                                Conntrack.countBytes();
+                                return true;
+                            });
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "bytes not counted reason={0}", e.getMessage());
         }
     }
 

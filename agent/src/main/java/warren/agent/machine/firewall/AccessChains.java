@@ -212,13 +212,16 @@ final class AccessChains {
             String chain = "wr_reach_" + device.id();
             chains.put(device.address(), chain);
             permits.addForDestinations(chain, device.permits());
+            script.add(chain, "$record");
             script.add(chain, "$drop");
         }
         script.search("wr_reach_", "ip saddr", chains, "$drop");
 
         script.add(Hook.EARLY_INPUT, "ip saddr @wr_limited jump wr_reach_host");
         addReplies("wr_reach_host");
-        script.add("wr_reach_host", "ip daddr $gateway return\n$refuse");
+        script.add("wr_reach_host", "ip daddr $gateway return");
+        script.add("wr_reach_host", "$record");
+        script.add("wr_reach_host", "$refuse");
     }
 
     private void addSearch(Family family) {
@@ -240,6 +243,7 @@ final class AccessChains {
         }
         permits.addForSources(chain(target), all);
         addOwnConnections(target);
+        script.add(chain(target), "$record");
         if (refused == null) {
             script.add(chain(target), "$drop");
         } else {

@@ -51,6 +51,16 @@ public record AccessFilters(
             return clients == null ? null : clients.addresses();
         }
 
+        /// @param other the client for an access rule, and the server for a device's reach
+        public boolean admits(IpAddress other, FlowGroup flow) {
+            boolean atPort =
+                    protocols.isEmpty()
+                            || (protocols.contains(flow.protocolName())
+                                    && firstPort <= flow.port()
+                                    && flow.port() <= lastPort);
+            return atPort && (clients == null || clients.addresses().contains(other));
+        }
+
         public boolean hasSamePortsAs(Permit other) {
             return protocols.equals(other.protocols)
                     && firstPort == other.firstPort

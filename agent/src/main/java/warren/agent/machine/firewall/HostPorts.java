@@ -76,6 +76,7 @@ public record HostPorts(
                 ip daddr $gateway meta l4proto { tcp, udp } th dport 53 accept
                 """);
         accept(script, "wr_to_node", "wr_served", served, hasWorkers);
+        script.add("wr_to_node", "$record");
         script.add("wr_to_node", "$refuse");
     }
 

@@ -115,6 +115,11 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
+    public List<FlowGroup> refusals() throws IOException {
+        return missing().contains(NftFeature.LIMITED_SETS) ? List.of() : RefusalRules.read();
+    }
+
+    @Override
     public void remove() throws IOException {
         HostFirewall.remove();
         table.remove();

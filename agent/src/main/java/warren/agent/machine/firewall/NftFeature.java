@@ -49,7 +49,11 @@ public enum NftFeature {
             "underlay hosts that use overlay addresses are not reported",
             "set wr_seen { "
                     + SpoofingRules.CONFLICTS_TYPE
-                    + "; }\nchain wr_record { meta pkttype host update @wr_seen { ip saddr }; }");
+                    + "; }\nchain wr_record { meta pkttype host update @wr_seen { ip saddr }; }"),
+    LIMITED_SETS(
+            "rate limits in nftables sets (CONFIG_NFT_LIMIT)",
+            "`warren connections` and `warren events` list no refused connections",
+            RefusalRules.probe());
 
     private final String option;
     private final String consequence;

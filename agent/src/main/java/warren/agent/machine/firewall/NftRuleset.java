@@ -3,6 +3,7 @@ package warren.agent.machine.firewall;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -243,6 +244,9 @@ public record NftRuleset(
                 && !missing.contains(NftFeature.EARLY_REJECT)) {
             unused.addTo(script);
         }
+        if (!missing.contains(NftFeature.LIMITED_SETS)) {
+            RefusalRules.add(script);
+        }
         FailClosedRules.orderChains(script);
         return script.content();
     }
@@ -281,27 +285,31 @@ public record NftRuleset(
                         : "reject with icmpx type admin-prohibited";
         // Docker may create the bridge at any time, and isolation must hold from its first packet.
         String bridge = Objects.requireNonNullElse(marks.dockerBridge(), DockerBridge.NAME);
-        return Map.of(
-                "tunnel",
-                NftScript.quote(tunnel),
-                "port",
-                String.valueOf(ports.tunnel),
-                "containers",
-                '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
-                "gwbridge",
-                NftScript.quote(bridge),
-                "gateway",
-                NodeNetwork.GATEWAY_IPV4.toString(),
-                "overlay4",
-                overlay.getFirst().toString(),
-                "overlay6",
-                overlay.getLast().toString(),
-                "nodes",
-                nodes.toString(),
-                "drop",
-                count + "drop",
-                "refuse",
-                count + refuse);
+        Map<String, String> all =
+                new HashMap<>(
+                        Map.of(
+                                "tunnel",
+                                NftScript.quote(tunnel),
+                                "port",
+                                String.valueOf(ports.tunnel),
+                                "containers",
+                                '"' + NodeNetwork.CONTAINER_LINKS + "*\"",
+                                "gwbridge",
+                                NftScript.quote(bridge),
+                                "gateway",
+                                NodeNetwork.GATEWAY_IPV4.toString(),
+                                "overlay4",
+                                overlay.getFirst().toString(),
+                                "overlay6",
+                                overlay.getLast().toString(),
+                                "nodes",
+                                nodes.toString(),
+                                "drop",
+                                count + "drop",
+                                "refuse",
+                                count + refuse));
+        all.put("record", missing.contains(NftFeature.LIMITED_SETS) ? "" : RefusalRules.RECORD);
+        return all;
     }
 
     /// What this ruleset enforces, one line each. A ruleset that enforces all of it can substitute

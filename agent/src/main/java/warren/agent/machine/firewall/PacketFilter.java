@@ -66,6 +66,10 @@ public interface PacketFilter extends AutoCloseable {
     /// @param targets the [AccessFilters.Target#id] of everything that has a rule
     Map<String, Long> refused(List<String> targets);
 
+    /// The attempts that an access rule, a device's reach or the [HostPorts] have refused in the
+    /// last two minutes. Called on any thread.
+    List<FlowGroup> refusals() throws IOException;
+
     /// The [#drops], and the lack of NAT. Called on any thread.
     default List<Diagnosis> problems() {
         List<Diagnosis> found = new ArrayList<>(drops());

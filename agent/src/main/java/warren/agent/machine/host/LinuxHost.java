@@ -45,6 +45,7 @@ import warren.agent.machine.firewall.AddressTranslator;
 import warren.agent.machine.firewall.NamespaceTranslator;
 import warren.agent.machine.firewall.Netfilter;
 import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.firewall.RefusalRules;
 import warren.agent.machine.forwarder.ForwarderProcesses;
 import warren.agent.machine.kernel.ByteCounts;
 import warren.agent.machine.kernel.Conntrack;
@@ -57,6 +58,7 @@ import warren.agent.machine.process.ServiceInstance;
 import warren.agent.machine.tunnel.Launcher;
 import warren.agent.machine.tunnel.Tunnel;
 import warren.control.Diagnosis;
+import warren.linux.conntrack.Connection;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
@@ -70,9 +72,6 @@ import warren.websocket.ProxySettings;
 /// The real machine, seen from the network namespace of the calling thread.
 public final class LinuxHost implements Host {
     private static final Logger LOG = System.getLogger(LinuxHost.class.getName());
-
-    /// Unused by convention.
-    private static final int TRACEROUTE_PORT = 33434;
 
     private final Tunnel tunnel;
     private final SecureRandom random = new SecureRandom();
@@ -255,8 +254,24 @@ public final class LinuxHost implements Host {
     }
 
     @Override
+    public void scanConntrack(Container container, Consumer<Connection> receiver)
+            throws IOException {
+        try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
+            if (namespace != null) {
+                boolean _ =
+                        namespace.run(
+                                () -> {
+                                    Conntrack.scan(receiver);
+                                    return true;
+                                });
+            }
+        }
+    }
+
+    @Override
     public @Nullable String sendNewFlow(IpAddress address) {
-        InetSocketAddress to = new InetSocketAddress(address.toInetAddress(), TRACEROUTE_PORT);
+        InetSocketAddress to =
+                new InetSocketAddress(address.toInetAddress(), RefusalRules.TEST_PORT);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.send(new DatagramPacket(new byte[0], 0, to));
             return null;

@@ -22,7 +22,11 @@ import warren.control.NodeRef;
 /// really excluded. A denial therefore excludes this node only while it hears no peer.
 final class Denials {
     private record Denial(
-            JoinFailure reason, EpochSecret under, @Nullable NodeRecord sender, long nanos) {}
+            JoinFailure reason,
+            @Nullable String author,
+            EpochSecret under,
+            @Nullable NodeRecord sender,
+            long nanos) {}
 
     private final Host host;
     private final GossipLoop gossip;
@@ -34,9 +38,16 @@ final class Denials {
     }
 
     /// @param reason `EVICTED` or `OUTDATED`
+    /// @param authorId the end of the evicting node's ID, or 0
     /// @param sender null unless the tunnel has authenticated the member
-    void add(JoinFailure reason, EpochSecret under, @Nullable NodeRecord sender) {
-        Denial denial = new Denial(reason, under, sender, host.nanoTime());
+    void add(JoinFailure reason, long authorId, EpochSecret under, @Nullable NodeRecord sender) {
+        String author =
+                gossip.view().members().stream()
+                        .filter(it -> it.id().low() == authorId)
+                        .map(it -> it.record().name())
+                        .findFirst()
+                        .orElse(null);
+        Denial denial = new Denial(reason, author, under, sender, host.nanoTime());
         if (applies(denial)) {
             last = denial;
         }
@@ -51,10 +62,20 @@ final class Denials {
 
     /// Why this node is no longer a member; null unless a denial is believed.
     @Nullable Diagnosis believed() {
+        Denial denial = believedDenial();
+        return denial == null ? null : MemberProblems.denied(denial.reason, denial.author);
+    }
+
+    Rejoiner.@Nullable OwnEviction believedEviction() {
+        Denial denial = believedDenial();
+        return denial == null || denial.reason != JoinFailure.EVICTED
+                ? null
+                : new Rejoiner.OwnEviction(denial.author);
+    }
+
+    private @Nullable Denial believedDenial() {
         Denial denial = last;
-        return denial != null && applies(denial) && hearsNoPeer()
-                ? MemberProblems.denied(denial.reason)
-                : null;
+        return denial != null && applies(denial) && hearsNoPeer() ? denial : null;
     }
 
     /// Reports a denial that live peers contradict. Those peers may have been excluded as well.

@@ -68,9 +68,17 @@ public record JoinDialer(
 
         private final transient List<FailedDial> dials;
 
+        /// See [JoinAction.Failed#argument].
+        final long argument;
+
         /// A member has refused.
         NotJoinedException(String message, JoinFailure reason) {
+            this(message, reason, 0);
+        }
+
+        private NotJoinedException(String message, JoinFailure reason, long argument) {
             super(message);
+            this.argument = argument;
             this.reason = reason;
             this.dials = List.of();
         }
@@ -82,6 +90,7 @@ public record JoinDialer(
                     dials.stream().anyMatch(it -> it.cause() == FailedDial.Cause.WRONG_SECRET);
             this.reason = rejected ? JoinFailure.WRONG_SECRET : null;
             this.dials = List.copyOf(dials);
+            this.argument = 0;
         }
 
         /// What happened at each address; empty if a member's refusal ended the join.
@@ -177,8 +186,8 @@ public record JoinDialer(
                     case JoinAction.Joined joined -> {
                         return joined;
                     }
-                    case JoinAction.Failed(JoinFailure reason, String message, long sequence) ->
-                            throw failure(reason, message, sequence);
+                    case JoinAction.Failed(JoinFailure reason, String message, long argument) ->
+                            throw failure(reason, message, argument);
                     case JoinAction.Install _, JoinAction.Done _ ->
                             throw new IllegalStateException("an initiator does not install peers");
                 }
@@ -192,12 +201,12 @@ public record JoinDialer(
     }
 
     /// A [NotJoinedException] means that trying other members is useless.
-    private static IOException failure(JoinFailure reason, String message, long sequence) {
+    private static IOException failure(JoinFailure reason, String message, long argument) {
         return switch (reason) {
             case CLOSED -> FailedDial.Cause.CLOSED.error("connection closed");
             case MALFORMED ->
                     FailedDial.Cause.INVALID_REPLY.error("not a Warren node, or an invalid reply");
-            case OUTRUN -> new StaleRecord(sequence);
+            case OUTRUN -> new StaleRecord(argument);
             case WRONG_SECRET,
                     WRONG_VERSION,
                     EVICTED,
@@ -206,7 +215,7 @@ public record JoinDialer(
                     UNWANTED,
                     ADDRESS_TAKEN,
                     OUTDATED ->
-                    new NotJoinedException(message, reason);
+                    new NotJoinedException(message, reason, argument);
         };
     }
 }

@@ -236,15 +236,20 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
                     record.name()
                             + " needs a later version of Warren to join a cluster with workers");
         }
+        if (!known) {
+            listener.admitted(record, source);
+        }
         gossip.admit(wanted.newcomer(), wanted.tag());
+        if (known) {
+            LOG.log(
+                    Level.DEBUG,
+                    "member resynchronized name={0} id={1} source={2}",
+                    record.name(),
+                    record.id(),
+                    source);
+        }
+
         listener.installed(record.id(), source);
-        LOG.log(
-                known ? Level.DEBUG : Level.INFO,
-                "{0} name={1} id={2} source={3}",
-                known ? "member resynchronized" : "node joined",
-                record.name(),
-                record.id(),
-                source);
     }
 
     /// Reports a join port that cannot be opened, and each evicted node that connected recently.
@@ -271,6 +276,15 @@ public final class JoinServer implements JoinHandler, JoinResponder.Cluster, Clo
         ClusterDescriptor saved = node.cluster();
         int epoch = gossip.keyring().newest().number();
         return new ClusterDescriptor(saved.id(), saved.name(), saved.network(), epoch);
+    }
+
+    @Override
+    public @Nullable NodeId evictedBy(NodeId id) {
+        return gossip.keyring().evictions().stream()
+                .filter(it -> it.evicted().equals(id))
+                .map(it -> it.author().id())
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

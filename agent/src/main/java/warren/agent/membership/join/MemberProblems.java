@@ -30,12 +30,18 @@ final class MemberProblems {
     private MemberProblems() {}
 
     /// @param reason `EVICTED` or `OUTDATED`
-    static Diagnosis denied(JoinFailure reason) {
-        return reason == JoinFailure.EVICTED
-                ? ProblemCode.EVICTED.of("this node was evicted from the cluster").fix(REJOIN_HERE)
-                : ProblemCode.SECRET_OUTDATED
-                        .of("the cluster rotated its secret and has no earlier record of this node")
-                        .fix(REJOIN_HERE);
+    /// @param author see [Rejoiner.OwnEviction]
+    static Diagnosis denied(JoinFailure reason, @Nullable String author) {
+        if (reason != JoinFailure.EVICTED) {
+            return ProblemCode.SECRET_OUTDATED
+                    .of("the cluster rotated its secret and has no earlier record of this node")
+                    .fix(REJOIN_HERE);
+        }
+        Diagnosis problem =
+                ProblemCode.EVICTED.of("this node was evicted from the cluster").fix(REJOIN_HERE);
+        return author == null
+                ? problem
+                : problem.because("a member says that " + author + " evicted this node");
     }
 
     /// @param sender null if the member that sent the denial is unknown
@@ -44,7 +50,7 @@ final class MemberProblems {
         Diagnosis problem =
                 ProblemCode.SECRET_MISMATCH
                         .of(name + " rejects this node, but some peers are still alive")
-                        .because(name + " says that " + denied(reason).summary())
+                        .because(name + " says that " + denied(reason, null).summary())
                         .fix(
                                 "if `warren peers` on a node that you trust does not list this node, rejoin with a new invitation",
                                 REJOIN);

@@ -83,6 +83,15 @@ public final class Rejoiner {
         return refusals.exclusion();
     }
 
+    /// @param author the name of the evicting node, according to the member that has denied this
+    ///     node; null if it has named no known node
+    public record OwnEviction(@Nullable String author) {}
+
+    /// Null unless the [#exclusion] is an eviction.
+    public @Nullable OwnEviction ownEviction() {
+        return denials.believedEviction();
+    }
+
     /// Whether a member has denied this node, even if that is not yet an [#exclusion].
     public boolean isDenied() {
         return denials.believed() != null || denials.doubted() != null;
@@ -277,7 +286,7 @@ public final class Rejoiner {
             } catch (JoinDialer.NotJoinedException e) {
                 JoinFailure reason = e.reason();
                 if (reason != null && isDenial(e)) {
-                    denials.add(reason, secret, responder);
+                    denials.add(reason, e.argument, secret, responder);
                 }
                 if (reason != JoinFailure.WRONG_SECRET || i == secrets.size() - 1) {
                     throw e;

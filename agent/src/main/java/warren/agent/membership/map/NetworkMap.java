@@ -16,6 +16,7 @@ import warren.cluster.node.MemberState;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
+import warren.control.NodeRef;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
 import warren.paths.PathSnapshot;
@@ -190,6 +191,26 @@ public final class NetworkMap {
         return address.isV4() || address.equals(NodeAddress.container(cluster.id(), ipv4))
                 ? ipv4
                 : null;
+    }
+
+    /// The IPv4 form of an address in the overlay network, or a node address as it is. Null for any
+    /// other address.
+    public @Nullable IpAddress inOverlay(IpAddress address) {
+        IpAddress ipv4 = ipv4(address);
+        if (ipv4 != null) {
+            return cluster.network().prefix().contains(ipv4) ? ipv4 : null;
+        }
+        return NodeAddress.nodes(cluster.id()).contains(address) ? address : null;
+    }
+
+    /// The node that owns a result of [#inOverlay]; null if there is none.
+    public @Nullable NodeId nodeAt(IpAddress address) {
+        return address.isV4() ? owner(address) : NodeId.of(address);
+    }
+
+    /// The name and ID of any node, including this one.
+    public NodeRef ref(NodeId id) {
+        return new NodeRef(id.equals(own().id()) ? own().name() : name(id), id.toString());
     }
 
     /// The node's IPv4 prefixes in the overlay network, except those lost to an earlier claim.

@@ -37,8 +37,6 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
 import warren.cluster.node.RecordBudget;
 import warren.cluster.node.WireguardKeys;
-import warren.cluster.secret.Epoch;
-import warren.cluster.secret.Eviction;
 import warren.cluster.store.PendingPeer;
 import warren.control.Diagnosis;
 import warren.control.text.NameList;
@@ -547,18 +545,8 @@ public final class GossipLoop implements KeyPublisher {
                     memberLog.forget(id);
                     changed();
                 }
-                case GossipEvent.EpochsChanged(List<Epoch> epochs) -> {
-                    String epoch = Integer.toString(epochs.getFirst().number());
-                    LOG.log(Level.INFO, "cluster secret changed epoch={0}", epoch);
-                    secrets.changed();
-                }
-                case GossipEvent.Evicted(Eviction eviction) -> {
-                    LOG.log(
-                            Level.INFO,
-                            "node evicted name={0} id={1} by={2}",
-                            eviction.name(),
-                            eviction.evicted(),
-                            eviction.author().id());
+                case GossipEvent.EpochsChanged _ -> secrets.changed();
+                case GossipEvent.Evicted _ -> {
                     secrets.changed();
                     changed();
                 }

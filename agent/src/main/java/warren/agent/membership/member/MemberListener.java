@@ -25,6 +25,11 @@ public interface MemberListener {
     /// @param under the tag of a secret that both hold
     void secretDue(NodeRecord holder, int under);
 
+    /// This node is about to admit a node that is no member yet.
+    ///
+    /// @param source the address from which it connected
+    default void admitted(NodeRecord joiner, IpAddress source) {}
+
     /// A node joined through this one and waits for the tunnel. Returns when it is a peer of the
     /// tunnel.
     ///

@@ -4,7 +4,9 @@ package warren.agent.membership.member;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import warren.cluster.network.NetworkEntry.Reservation;
 import warren.cluster.network.NetworkEntry.Rule;
 import warren.cluster.network.NetworkEntry.Tombstone;
 import warren.cluster.network.NetworkTable;
+import warren.cluster.node.BoundedMap;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeId;
 
@@ -59,6 +62,10 @@ public final class NetworkReplica {
     /// Whether the disk holds a table, even an empty one, that was confirmed or predates this
     /// start.
     private volatile boolean stored;
+
+    /// The latest entries that this node's commands have written.
+    private final Set<NetworkEntry> written =
+            Collections.synchronizedSet(Collections.newSetFromMap(BoundedMap.byAge(64)));
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -118,6 +125,11 @@ public final class NetworkReplica {
             refresh();
             asked = true;
         }
+    }
+
+    /// Whether this node has just written the entry. An entry does not name its author.
+    public boolean hasWritten(NetworkEntry entry) {
+        return written.contains(entry);
     }
 
     public boolean isInternal(ContainerNetwork network) {
@@ -259,6 +271,7 @@ public final class NetworkReplica {
 
     private void write(NetworkEntry entry) throws IOException {
         save(table.merge(List.of(entry)));
+        written.add(entry);
         gossip.publishNetwork(entry, host.nanoTime());
         saved = gossip.networks();
         refresh();

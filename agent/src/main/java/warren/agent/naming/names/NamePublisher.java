@@ -48,7 +48,7 @@ public final class NamePublisher implements Feature {
     private EngineContents contents = EngineContents.UNKNOWN;
     private Set<IpAddress> ipv4Only = Set.of();
     /// What the published names derive from; null until the first names are published.
-    private @Nullable Source source;
+    private volatile @Nullable Source source;
 
     private record Source(
             List<Container> containers,
@@ -84,8 +84,12 @@ public final class NamePublisher implements Feature {
     }
 
     /// @param published runs after this node's names may have changed, and must not block
-    void onChange(Runnable published) {
+    public void onChange(Runnable published) {
         listeners.add(published);
+    }
+
+    boolean hasPublished() {
+        return source != null;
     }
 
     LocalNames local() {

@@ -358,7 +358,11 @@ final class NameTable {
     /// See [ServiceDirectory#hasService]. A node on 0.3.0 publishes only its running containers.
     /// A worker's do not count, or it could hide other projects' services from any project.
     synchronized boolean hasService(String project, String service) {
-        ServiceId wanted = ServiceId.hashed(project, service);
+        return hasService(ServiceId.hashed(project, service), service);
+    }
+
+    /// @param wanted the hashes of the project and of `service`
+    synchronized boolean hasService(ServiceId wanted, String service) {
         return !wanted.equals(ServiceId.NONE)
                 && (index.containsKey(ServiceMarker.reservation(wanted))
                         || departedServices().contains(ServiceMarker.reservation(wanted))
@@ -383,7 +387,7 @@ final class NameTable {
     }
 
     /// What the owner of this address publishes for it.
-    private PublishedContainer at(IpAddress address) {
+    synchronized PublishedContainer at(IpAddress address) {
         NodeNames owner = ownerOf(address);
         return owner == null ? new PublishedContainer(address, List.of()) : owner.at(address);
     }

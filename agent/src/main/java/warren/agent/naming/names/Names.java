@@ -4,8 +4,10 @@ package warren.agent.naming.names;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -76,6 +78,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     private final StableAddresses stable;
 
     private final NamePublisher publisher;
+    private final FormerContainers former;
     private final Host host;
     private final GuardedNames guarded = new GuardedNames();
 
@@ -93,6 +96,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         this.reach = reach;
         this.admission = admission;
         this.host = core.host();
+        this.former = new FormerContainers(host);
         this.publisher = publisher;
         this.map = core.map();
 
@@ -342,6 +346,25 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     /// Whether any node has a container of this Compose project.
     public boolean hasProject(String project) {
         return directory.table().hasProject(project);
+    }
+
+    public AddressNames addresses() {
+        return new AddressNames(
+                map.get(), directory.table(), gossip.networks().table(), published(), former.all());
+    }
+
+    public FormerContainers former() {
+        return former;
+    }
+
+    /// What each node publishes, even beyond a worker's limits. Lacks this node until it has
+    /// published its names.
+    public Map<NodeId, List<NamedAddress>> published() {
+        Map<NodeId, List<NamedAddress>> all = new HashMap<>(gossip.names().all());
+        if (publisher.hasPublished()) {
+            all.put(map.get().own().id(), publisher.local().published());
+        }
+        return all;
     }
 
     public List<ClusterContainer> containers() {

@@ -82,7 +82,7 @@ public record NetworkRuleFeature(
     }
 
     private Outcome<AccessChange> set(AccessRequest request) throws IOException {
-        String name = RuleRequests.name(request);
+        String name = AccessRule.subjectOf(request.name());
         AccessRule rule = RuleRequests.rule(request);
         NetworkTable table = currentTable();
         ContainerNetwork network = choice.parse(request.network());
@@ -123,7 +123,7 @@ public record NetworkRuleFeature(
 
     /// @param strict whether to refuse if there is no such rule
     private Outcome<AccessChange> remove(AccessRequest request, boolean strict) throws IOException {
-        String name = RuleRequests.name(request);
+        String name = AccessRule.subjectOf(request.name());
         NetworkTable table = currentTable();
         String given = request.network();
         // The rules of a removed network can be removed too.

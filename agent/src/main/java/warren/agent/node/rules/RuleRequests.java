@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node.rules;
 
-import java.util.List;
 import warren.agent.machine.container.AccessRule;
-import warren.agent.machine.container.Ports;
 import warren.agent.naming.names.Names;
 import warren.cluster.network.NetworkEntry;
 import warren.cluster.network.NetworkEntry.Rule;
@@ -15,25 +13,6 @@ import warren.control.RefusedException;
 /// Checks the fields of a request of `warren access`.
 final class RuleRequests {
     private RuleRequests() {}
-
-    /// The name in lower case, or `*`.
-    static String name(AccessRequest request) throws RefusedException {
-        List<AccessRule.Entry> entries;
-        try {
-            entries = AccessRule.parse(request.name()).entries();
-        } catch (IllegalArgumentException _) {
-            entries = List.of();
-        }
-        if (entries.size() != 1 || !entries.getFirst().ports().equals(Ports.ALL)) {
-            throw Diagnosis.of(
-                            "a rule is for one short name of a container or device, without a port, or for '*'")
-                    .fix(
-                            "name the server first, and then its clients with their ports",
-                            "warren access set db web:5432,backup")
-                    .refusal();
-        }
-        return entries.getFirst().name();
-    }
 
     static AccessRule rule(AccessRequest request) throws RefusedException {
         AccessRule rule = AccessRule.ofRequest(request.allow());

@@ -51,6 +51,11 @@ final class RequestTest {
                 Arguments.of(
                         new Request.Rules(List.of("10.100.0.2", "10.100.0.3")),
                         "RULES||10.100.0.2,10.100.0.3|null"),
+                Arguments.of(new Request.Traffic(-7, 2, null), "TRAFFIC|-7|null|2"),
+                Arguments.of(new Request.Traffic(7, 0, List.of()), "TRAFFIC|7||0"),
+                Arguments.of(
+                        new Request.Traffic(7, 0, List.of(WEB, WEB)),
+                        "TRAFFIC|7|10.100.0.2,10.100.0.2|0"),
                 Arguments.of(new Request.Locate("db"), "PLACEMENT||db|null"),
                 Arguments.of(new Request.Invitations(NODE), "INVITATIONS|ID|null|null"));
     }
@@ -91,7 +96,7 @@ final class RequestTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS"})
+    @EnumSource(names = {"SIDE", "WHY", "PING", "KNOCK", "ACCESS", "INVITATIONS", "TRAFFIC"})
     void aMalformedAddressOrIdIsRejected(MemberQuestion.Ask ask) {
         byte[] json = new MemberQuestion(ask, "1.x", "y", null).json();
         assertThrows(MalformedJsonException.class, () -> Request.decode(json));

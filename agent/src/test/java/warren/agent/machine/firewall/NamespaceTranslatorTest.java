@@ -49,6 +49,8 @@ final class NamespaceTranslatorTest {
                         assured,
                         false,
                         0,
+                        true,
+                        0,
                         null);
         var update =
                 new AddressTranslator.Update(

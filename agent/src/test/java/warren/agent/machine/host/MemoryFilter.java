@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.BypassedChain;
+import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.machine.firewall.NftFeature;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.firewall.PacketFilter;
@@ -36,6 +37,9 @@ public final class MemoryFilter implements PacketFilter {
 
     /// The containers whose open connections were handed to conntrack.
     public final List<String> tracked = new ArrayList<>();
+    /// What the ruleset has recently refused.
+    public final List<FlowGroup> refusals = new ArrayList<>();
+
     private Runnable onLoad = () -> {};
     private List<BypassedChain> chains = List.of();
 
@@ -171,6 +175,11 @@ public final class MemoryFilter implements PacketFilter {
     @Override
     public Map<String, Long> refused(List<String> links) {
         return links.stream().collect(Collectors.toMap(it -> it, _ -> 0L));
+    }
+
+    @Override
+    public List<FlowGroup> refusals() {
+        return List.copyOf(refusals);
     }
 
     public void onLoad(Runnable action) {

@@ -44,6 +44,7 @@ import warren.agent.machine.tunnel.FakeTunnel;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
+import warren.linux.conntrack.Connection;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
@@ -419,6 +420,12 @@ public final class MemoryHost implements Host {
     public <T> T inside(@Nullable Container container, NetworkNamespace.Work<T, IOException> work)
             throws IOException {
         return namespaces.inside(container, work);
+    }
+
+    @Override
+    public void scanConntrack(Container container, Consumer<Connection> receiver) {
+        namespaces.scanned.add(container.address());
+        namespaces.conntrack.getOrDefault(container.address(), List.of()).forEach(receiver);
     }
 
     @Override

@@ -3,7 +3,9 @@ package warren.agent.machine.host;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,6 +14,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.kernel.SocketTable;
+import warren.linux.conntrack.Connection;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -30,6 +33,12 @@ public final class MemoryNamespaces {
 
     /// Each TCP connection that was tried from this host, as "SOURCE DESTINATION:PORT".
     public final List<String> attempts = new ArrayList<>();
+
+    /// The conntrack entries of each container, by its address.
+    public final Map<IpAddress, List<Connection>> conntrack = new HashMap<>();
+
+    /// The containers whose conntrack tables were listed.
+    public final List<IpAddress> scanned = new ArrayList<>();
 
     /// The container of each request to reset accepted connections.
     public final List<IpAddress> resets = new ArrayList<>();

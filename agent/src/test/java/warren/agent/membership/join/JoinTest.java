@@ -335,7 +335,7 @@ class JoinTest {
                 host,
                 member,
                 gossip,
-                () -> isMember ? null : MemberProblems.denied(JoinFailure.EVICTED),
+                () -> isMember ? null : MemberProblems.denied(JoinFailure.EVICTED, null),
                 new Recorder(),
                 (_, _) -> Redemption.Denied.NOT_FOUND,
                 LoopbackMember.secretFile(host, member, directory, gossip));

@@ -17,8 +17,8 @@ public final class MemberSamples {
         var at = new HostPort("203.0.113.7", 51820);
         var seed = new JoinAddress.Tcp(at);
         return List.of(
-                MemberProblems.denied(JoinFailure.EVICTED),
-                MemberProblems.denied(JoinFailure.OUTDATED),
+                MemberProblems.denied(JoinFailure.EVICTED, "node-b"),
+                MemberProblems.denied(JoinFailure.OUTDATED, null),
                 MemberProblems.doubtfulDenial(JoinFailure.EVICTED, b),
                 MemberProblems.outdated("host-b", 1, 5),
                 MemberProblems.memberAhead("host-b", 1, 5),

@@ -16,6 +16,9 @@ final class CommandTimes {
     private static final int ROUNDS = 15;
     private static final int MAX_RATIO = 2;
 
+    /// That command asks every member, so its time grows with the cluster.
+    private static final int MAX_CONNECTIONS_MILLIS = 5000;
+
     private CommandTimes() {}
 
     /// @param testbeds the first is the reference
@@ -23,28 +26,37 @@ final class CommandTimes {
         testbeds.forEach(testbed -> testbed.node.machine().sh("ip netns add c"));
         measure(testbeds, report, _ -> {}, "status");
         measure(testbeds, report, _ -> {}, "peers");
+        List<Double> connections = medians(testbeds, _ -> {}, "connections");
+        report.figure("warren connections, ms", connections, it -> it, MAX_CONNECTIONS_MILLIS);
         Consumer<WarrenNode> detach = node -> node.ask(it -> it.detach(new DetachRequest("c")));
         measure(testbeds, report, detach, "attach", "c", "--netns", "/run/netns/c");
     }
 
     private static void measure(
             List<Testbed> testbeds, Report report, Consumer<WarrenNode> undo, String... command) {
+        List<Double> medians = medians(testbeds, undo, command);
+        report.figure("warren " + command[0] + ", ms", medians, it -> it);
+        report.figure("  ratio to two members", medians, it -> it / medians.getFirst(), MAX_RATIO);
+    }
+
+    private static List<Double> medians(
+            List<Testbed> testbeds, Consumer<WarrenNode> undo, String... command) {
         List<List<Double>> millis = new ArrayList<>();
         testbeds.forEach(_ -> millis.add(new ArrayList<>()));
         for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
             for (int i = 0; i < testbeds.size(); i++) {
                 WarrenNode node = testbeds.get(i).node;
                 long startNanos = System.nanoTime();
-                node.warren(command).orFail();
+                String out = node.warren(command).orFail().out();
+                if (out.contains("incomplete: ")) {
+                    throw new IllegalStateException(out.lines().toList().getLast());
+                }
                 if (round >= 0) {
                     millis.get(i).add((System.nanoTime() - startNanos) / 1e6);
                 }
                 undo.accept(node);
             }
         }
-        List<Double> medians =
-                millis.stream().map(it -> Objects.requireNonNull(Spread.of(it)).median()).toList();
-        report.figure("warren " + command[0] + ", ms", medians, it -> it);
-        report.figure("  ratio to two members", medians, it -> it / medians.getFirst(), MAX_RATIO);
+        return millis.stream().map(it -> Objects.requireNonNull(Spread.of(it)).median()).toList();
     }
 }

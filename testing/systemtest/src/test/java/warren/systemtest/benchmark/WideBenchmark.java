@@ -55,6 +55,15 @@ final class WideBenchmark {
     }
 
     @Test
+    void traffic() throws IOException {
+        for (int containers : sizes(30, 300)) {
+            try (var part = new TrafficCosts(costs, containers)) {
+                part.measure();
+            }
+        }
+    }
+
+    @Test
     void stable() throws IOException {
         for (int clients : sizes(30, 300)) {
             try (var part = new StableCosts(costs, clients)) {

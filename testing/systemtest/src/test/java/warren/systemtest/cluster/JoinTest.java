@@ -53,7 +53,7 @@ final class JoinTest {
     private static void assertBIsNotAMember() {
         assertEquals(Status.State.UNINITIALISED, b.ask(AgentCalls::status).state());
         assertEquals(List.of(), a.ask(AgentCalls::peers));
-        assertFalse(a.log().contains("node joined"), a::log);
+        assertFalse(a.log().contains("node_admitted"), a::log);
     }
 
     @Test

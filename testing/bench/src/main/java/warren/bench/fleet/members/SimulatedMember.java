@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.traffic.FlowCount;
+import warren.agent.machine.container.Ports;
+import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.agent.machine.tunnel.TunnelKeys;
@@ -21,6 +24,7 @@ import warren.cluster.node.KnownNode;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
 import warren.cluster.node.NamePage;
+import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeContent;
 import warren.cluster.node.NodeId;
@@ -28,6 +32,8 @@ import warren.cluster.node.NodeRecord;
 import warren.cluster.secret.ClusterSecret;
 import warren.cluster.secret.Epoch;
 import warren.control.ContainerStatus;
+import warren.control.MemberQuestion;
+import warren.control.TrafficPage;
 import warren.net.Endpoint;
 import warren.net.IpAddress;
 import warren.net.PrivateKey;
@@ -166,15 +172,43 @@ final class SimulatedMember implements Gossip.Outbox {
         }
     }
 
-    /// Answers each diagnostic request as an `echo`, the only one that a node sends unprompted.
+    /// Answers a request for traffic with a flow from each container, and any other diagnostic
+    /// request as an `echo`, the only one that a node sends unprompted.
     private void onRequest(Endpoint from, byte[] datagram) {
         if (agentSocket != null && DiagnosticDatagram.isRequest(datagram)) {
-            byte[] json = new ContainerStatus("", FleetLayout.host(index).toString()).json();
-            byte[] padded =
-                    DiagnosticDatagram.padded(json, DiagnosticDatagram.json(datagram).length);
+            byte[] request = DiagnosticDatagram.json(datagram);
+            byte[] response =
+                    DiagnosticDatagram.asks(request, MemberQuestion.Ask.TRAFFIC)
+                            ? traffic().json()
+                            : DiagnosticDatagram.padded(
+                                    new ContainerStatus("", FleetLayout.host(index).toString())
+                                            .json(),
+                                    request.length);
             agentSocket.send(
-                    from, DiagnosticDatagram.response(DiagnosticDatagram.number(datagram), padded));
+                    from,
+                    DiagnosticDatagram.response(DiagnosticDatagram.number(datagram), response));
         }
+    }
+
+    private TrafficPage traffic() {
+        List<IpAddress> addresses =
+                FleetLayout.names(index).stream().map(NamedAddress::address).distinct().toList();
+        List<FlowCount> flows =
+                addresses.stream()
+                        .skip(1)
+                        .map(
+                                it ->
+                                        new FlowCount(
+                                                new FlowGroup(
+                                                        it,
+                                                        addresses.getFirst(),
+                                                        Ports.Protocol.TCP,
+                                                        80),
+                                                false,
+                                                1,
+                                                1000))
+                        .toList();
+        return new TrafficPage(FlowCount.encode(flows), false, false);
     }
 
     @Override

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.traffic;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Ports;
+import warren.agent.machine.firewall.FlowGroup;
+import warren.cluster.node.WireReader;
+import warren.cluster.node.WireWriter;
+import warren.net.IpAddress;
+
+/// The recent connections of one [FlowGroup], as one node sees them. Agents exchange lists of them,
+/// each in this form:
+///
+/// ```
+/// flags (1) | client (4 or 16) | server (4 or 16) | port (2) | varint connections | varint bytes
+/// ```
+///
+/// Bits 0 and 1 of the flags have the protocol. Bit 2 means refused, and bits 3 and 4 mark a client
+/// or server with an IPv6 address.
+///
+/// @param bytes 0 if they were not counted
+public record FlowCount(FlowGroup group, boolean refused, int connections, long bytes) {
+    private static final List<Ports.Protocol> PROTOCOLS =
+            List.of(Ports.Protocol.TCP, Ports.Protocol.UDP, Ports.Protocol.OTHER);
+    private static final int PROTOCOL_BITS = 3;
+    private static final int REFUSED = 4;
+    private static final int IPV6_CLIENT = 8;
+    private static final int IPV6_SERVER = 16;
+
+    static FlowCount refused(FlowGroup group) {
+        return new FlowCount(group, true, 0, 0);
+    }
+
+    /// The sums saturate, because another node may send any number.
+    FlowCount plus(FlowCount other) {
+        long sum = bytes + other.bytes;
+        return new FlowCount(
+                group,
+                refused,
+                Math.clamp((long) connections + other.connections, 0, Integer.MAX_VALUE),
+                sum < 0 ? Long.MAX_VALUE : sum);
+    }
+
+    public static String encode(List<FlowCount> all) {
+        WireWriter out = new WireWriter();
+        for (FlowCount each : all) {
+            FlowGroup group = each.group;
+            out.u8(
+                            PROTOCOLS.indexOf(group.protocol())
+                                    | (each.refused ? REFUSED : 0)
+                                    | (group.client().isV4() ? 0 : IPV6_CLIENT)
+                                    | (group.server().isV4() ? 0 : IPV6_SERVER))
+                    .put(group.client().toBytes())
+                    .put(group.server().toBytes())
+                    .u16(group.port())
+                    .varint(each.connections)
+                    .varint(each.bytes);
+        }
+        return Base64.getEncoder().encodeToString(out.toBytes());
+    }
+
+    /// Null if the text is malformed.
+    static @Nullable List<FlowCount> decode(String text) {
+        WireReader in;
+        try {
+            in = new WireReader(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+        List<FlowCount> all = new ArrayList<>();
+        while (in.remaining() > 0) {
+            FlowCount next = read(in);
+            if (next == null) {
+                return null;
+            }
+            all.add(next);
+        }
+        return all;
+    }
+
+    private static @Nullable FlowCount read(WireReader in) {
+        int flags = in.u8();
+        byte[] client = in.take((flags & IPV6_CLIENT) == 0 ? 4 : 16);
+        byte[] server = in.take((flags & IPV6_SERVER) == 0 ? 4 : 16);
+        int port = in.u16();
+        long connections = in.varint();
+        long bytes = in.varint();
+        if (in.failed()
+                || (flags & PROTOCOL_BITS) >= PROTOCOLS.size()
+                || connections < 0
+                || connections > Integer.MAX_VALUE
+                || bytes < 0) {
+            return null;
+        }
+        Ports.Protocol protocol = PROTOCOLS.get(flags & PROTOCOL_BITS);
+        var group =
+                new FlowGroup(
+                        IpAddress.of(client),
+                        IpAddress.of(server),
+                        protocol,
+                        protocol == Ports.Protocol.OTHER ? 0 : port);
+        return new FlowCount(group, (flags & REFUSED) != 0, (int) connections, bytes);
+    }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.traffic;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.AppliedRule;
+import warren.agent.machine.firewall.FlowGroup;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.access.NetworkChoice;
+import warren.agent.naming.names.AddressNames;
+import warren.cluster.node.ContainerNetwork;
+import warren.cluster.node.NodeId;
+import warren.control.ClientReport;
+import warren.control.ConnectionSummary;
+import warren.control.RefusedException;
+import warren.net.IpAddress;
+
+/// Finds the entries that a rule needs to admit the recent clients of a name. Thread-safe; blocks.
+record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
+    private static final Comparator<ClientReport.Entry> ORDER =
+            Comparator.comparing(ClientReport.Entry::client)
+                    .thenComparingInt(ClientReport.Entry::port)
+                    .thenComparing(ClientReport.Entry::protocol);
+
+    /// Without a network in the request, a name stands for its containers on all networks, and `*`
+    /// for the default network.
+    ClientReport collect(String name, @Nullable String network) throws RefusedException {
+        choice.awaitFirstSync();
+        AddressNames names = choice.names().addresses();
+        boolean isAll = name.equals(AppliedRule.DEFAULT);
+        ContainerNetwork only = network != null || isAll ? choice.parse(network) : null;
+        NetworkMap map = choice.core().map().get();
+        List<IpAddress> servers =
+                (isAll ? names.all() : names.find(name))
+                        .stream()
+                                .filter(it -> names.label(it).kind() != ConnectionSummary.Kind.NODE)
+                                .filter(
+                                        it ->
+                                                only == null
+                                                        || only.equals(
+                                                                map.cluster().network().around(it)))
+                                .toList();
+        if (servers.isEmpty() && !isAll) {
+            throw names.unknown(name).refusal();
+        }
+
+        Map<NodeId, List<IpAddress>> tables = names.byNode(servers);
+        // A device has no table, so its clients' nodes have to be asked.
+        boolean hasDevice =
+                servers.stream()
+                        .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE);
+        TrafficSurvey.Result seen =
+                hasDevice
+                        ? survey.run(survey.allNodes(), null)
+                        : survey.run(tables.keySet(), tables);
+        Map<IpAddress, List<FlowCount>> inbound =
+                seen.flows().stream()
+                        .filter(it -> !isFromOwnHost(it.group(), names))
+                        .collect(Collectors.groupingBy(it -> it.group().server()));
+
+        List<ClientReport.Server> all =
+                isAll
+                        ? wholeNetwork(
+                                names.networkOf(Objects.requireNonNull(only)),
+                                servers,
+                                inbound,
+                                names)
+                        : servers.stream()
+                                .collect(
+                                        Collectors.groupingBy(
+                                                it -> names.label(it).network(),
+                                                TreeMap::new,
+                                                Collectors.toList()))
+                                .entrySet()
+                                .stream()
+                                .map(it -> server(name, it.getKey(), it.getValue(), inbound, names))
+                                .toList();
+        return new ClientReport(all, seen.missing());
+    }
+
+    /// No rule applies to the connections of a container's own host.
+    private static boolean isFromOwnHost(FlowGroup flow, AddressNames names) {
+        AddressNames.Label client = names.label(flow.client());
+        return client.kind() == ConnectionSummary.Kind.NODE
+                && Objects.equals(client.node(), names.label(flow.server()).node());
+    }
+
+    /// One element for each name that has clients, and finally one for `*`.
+    private static List<ClientReport.Server> wholeNetwork(
+            String network,
+            List<IpAddress> containers,
+            Map<IpAddress, List<FlowCount>> inbound,
+            AddressNames names) {
+        Set<String> serverNames = new TreeSet<>();
+        List<FlowCount> toUnnamed = new ArrayList<>();
+        for (IpAddress each : containers) {
+            List<FlowCount> flows = inbound.getOrDefault(each, List.of());
+            String name = flows.isEmpty() ? null : names.ruleName(each, null);
+            if (name == null) {
+                toUnnamed.addAll(flows);
+            } else {
+                serverNames.add(name);
+            }
+        }
+        List<ClientReport.Server> all = new ArrayList<>();
+        for (String name : serverNames) {
+            List<IpAddress> named =
+                    names.find(name).stream()
+                            .filter(it -> names.label(it).network().equals(network))
+                            .toList();
+            all.add(server(name, network, named, inbound, names));
+        }
+        List<FlowCount> cutOff = toUnnamed.stream().filter(it -> !it.refused()).toList();
+        all.add(
+                new ClientReport.Server(
+                        AppliedRule.DEFAULT,
+                        network,
+                        List.of(),
+                        ConnectionSummaries.of(cutOff, names),
+                        List.of()));
+        return all;
+    }
+
+    private static ClientReport.Server server(
+            String name,
+            String network,
+            List<IpAddress> containers,
+            Map<IpAddress, List<FlowCount>> inbound,
+            AddressNames names) {
+        Set<ClientReport.Entry> entries = new TreeSet<>(ORDER);
+        List<FlowCount> unnamed = new ArrayList<>();
+        List<FlowCount> refused = new ArrayList<>();
+        for (IpAddress container : containers) {
+            for (FlowCount each : inbound.getOrDefault(container, List.of())) {
+                FlowGroup flow = each.group();
+                String client = flow.port() == 0 ? null : names.ruleName(flow.client(), container);
+                if (each.refused()) {
+                    refused.add(each);
+                } else if (client == null) {
+                    unnamed.add(each);
+                } else {
+                    entries.add(new ClientReport.Entry(client, flow.port(), flow.protocolName()));
+                }
+            }
+        }
+        return new ClientReport.Server(
+                name,
+                network,
+                List.copyOf(entries),
+                ConnectionSummaries.of(unnamed, names),
+                ConnectionSummaries.of(refused, names));
+    }
+}

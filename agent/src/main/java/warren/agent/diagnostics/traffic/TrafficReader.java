@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.diagnostics.traffic;
+
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.diagnostics.remote.DiagnosticClient;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.firewall.FlowGroup;
+import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.access.RefusedFlows;
+import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.Flow;
+import warren.net.IpAddress;
+
+/// Reads this node's recent traffic from the conntrack tables inside its containers. The host's own
+/// table lacks the traffic on the fast path. Thread-safe; blocks.
+final class TrafficReader {
+    private static final Logger LOG = System.getLogger(TrafficReader.class.getName());
+
+    /// The kernel lists several tables at once, apart from the first few entries of each.
+    private static final int THREADS = 4;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+    private final DiagnosticClient client;
+    private final RefusedFlows refusals;
+
+    TrafficReader(DiagnosticClient client, RefusedFlows refusals) {
+        this.client = client;
+        this.refusals = refusals;
+    }
+
+    /// @param containers those whose tables to read; null for all. The refusals are always listed
+    NodeTraffic read(@Nullable Collection<IpAddress> containers) {
+        NetworkMap map = client.map().get();
+        var totals = new Totals();
+        try {
+            refusals.read().forEach(it -> totals.refused.add(FlowCount.refused(it)));
+        } catch (IOException e) {
+            totals.fail("the ruleset", e);
+        }
+
+        // A container on several networks is attached several times, but has one table.
+        Map<Path, List<Container>> byNamespace =
+                map.local().containers().stream().collect(Collectors.groupingBy(Container::netns));
+        Set<IpAddress> wanted = containers == null ? null : Set.copyOf(containers);
+        List<Path> paths =
+                byNamespace.entrySet().stream()
+                        .filter(
+                                it ->
+                                        wanted == null
+                                                || it.getValue().stream()
+                                                        .map(Container::address)
+                                                        .anyMatch(wanted::contains))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        int done =
+                client.inPool(
+                                paths,
+                                THREADS,
+                                TIMEOUT,
+                                it -> scan(map, byNamespace.getOrDefault(it, List.of()), totals))
+                        .size();
+        return totals.result(done < paths.size());
+    }
+
+    private boolean scan(NetworkMap map, List<Container> attachments, Totals totals) {
+        Set<IpAddress> own =
+                attachments.stream().map(Container::address).collect(Collectors.toSet());
+        try {
+            client.host().scanConntrack(attachments.getFirst(), it -> add(map, own, it, totals));
+        } catch (IOException e) {
+            totals.fail(attachments.getFirst().title(), e);
+        }
+        return true;
+    }
+
+    /// @param own the IPv4 addresses of the container whose table has the entry
+    private static void add(NetworkMap map, Set<IpAddress> own, Connection entry, Totals totals) {
+        boolean inbound = own.contains(map.ipv4(entry.destination()));
+        // The container may translate addresses, as it does for a stable address.
+        Flow flow = inbound ? entry.request() : entry.reply().reversed();
+        IpAddress from = map.inOverlay(flow.source());
+        IpAddress to = map.inOverlay(flow.destination());
+        // Without a reply, a client cannot tell whether its packets have arrived.
+        if (from != null
+                && to != null
+                && own.contains(from) != inbound
+                && (inbound || entry.replied())) {
+            FlowGroup group = FlowGroup.of(from, to, flow.protocol(), flow.destinationPort());
+            totals.add(new FlowCount(group, false, 1, entry.bytes()), inbound);
+        }
+    }
+
+    /// Thread-safe.
+    private static final class Totals {
+        final List<FlowCount> refused = new ArrayList<>();
+        private final Map<FlowGroup, FlowCount> inbound = new HashMap<>();
+        private final Map<FlowGroup, FlowCount> outbound = new HashMap<>();
+        private boolean incomplete;
+
+        synchronized void add(FlowCount flow, boolean isInbound) {
+            Map<FlowGroup, FlowCount> side = isInbound ? inbound : outbound;
+            if (side.size() < NodeTraffic.MAX_FLOWS || side.containsKey(flow.group())) {
+                side.merge(flow.group(), flow, FlowCount::plus);
+            } else {
+                incomplete = true;
+            }
+        }
+
+        synchronized void fail(String source, IOException e) {
+            LOG.log(
+                    Level.DEBUG,
+                    "traffic not listed source={0} reason={1}",
+                    source,
+                    e.getMessage());
+            incomplete = true;
+        }
+
+        /// A connection between two containers of this node is in both tables, and counts once.
+        synchronized NodeTraffic result(boolean timedOut) {
+            List<FlowCount> all = new ArrayList<>(refused);
+            all.addAll(inbound.values());
+            outbound.values().stream()
+                    .filter(it -> !inbound.containsKey(it.group()))
+                    .forEach(all::add);
+            return new NodeTraffic(
+                    all.stream().limit(NodeTraffic.MAX_FLOWS).toList(),
+                    incomplete || timedOut || all.size() > NodeTraffic.MAX_FLOWS);
+        }
+    }
+}

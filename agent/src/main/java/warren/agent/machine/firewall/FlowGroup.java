@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.machine.firewall;
+
+import java.util.Locale;
+import warren.agent.machine.container.Ports;
+import warren.net.IpAddress;
+
+/// The traffic from one address to one port of another address, whatever its source ports.
+///
+/// @param port 0 for [Ports.Protocol#OTHER]
+public record FlowGroup(IpAddress client, IpAddress server, Ports.Protocol protocol, int port) {
+    private static final int TCP = 6;
+    private static final int UDP = 17;
+
+    /// @param protocol the number in the IP header
+    public static FlowGroup of(IpAddress client, IpAddress server, int protocol, int port) {
+        return switch (protocol) {
+            case TCP -> new FlowGroup(client, server, Ports.Protocol.TCP, port);
+            case UDP -> new FlowGroup(client, server, Ports.Protocol.UDP, port);
+            default -> new FlowGroup(client, server, Ports.Protocol.OTHER, 0);
+        };
+    }
+
+    public FlowGroup between(IpAddress nextClient, IpAddress nextServer) {
+        return new FlowGroup(nextClient, nextServer, protocol, port);
+    }
+
+    /// `tcp`, `udp` or `other`.
+    public String protocolName() {
+        return protocol.name().toLowerCase(Locale.ROOT);
+    }
+}

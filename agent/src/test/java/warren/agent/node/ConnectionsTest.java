@@ -1,0 +1,311 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static warren.agent.node.Workers.assertRefused;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.diagnostics.remote.Request;
+import warren.agent.diagnostics.remote.WorkerRequests;
+import warren.cluster.node.Capability;
+import warren.cluster.node.ClusterId;
+import warren.cluster.node.NodeAddress;
+import warren.control.AccessRequest;
+import warren.control.ClientReport;
+import warren.control.ConnectionReport;
+import warren.control.ConnectionSummary;
+import warren.control.ConnectionsRequest;
+import warren.control.Routes;
+import warren.linux.conntrack.Flow;
+import warren.net.IpAddress;
+
+/// `warren connections`, and the traffic behind `warren access suggest`.
+final class ConnectionsTest extends TrafficFixture {
+    private ConnectionReport report(String name) throws IOException {
+        return admin.agent.daemon().call(Routes.CONNECTIONS, new ConnectionsRequest(name));
+    }
+
+    private List<String> lines(String name) throws IOException {
+        return lines(report(name).connections());
+    }
+
+    private static List<String> lines(List<ConnectionSummary> all) {
+        return all.stream()
+                .map(
+                        it ->
+                                "%s %s:%s %s"
+                                        .formatted(
+                                                it.client().name(),
+                                                it.server().name(),
+                                                it.portText(),
+                                                it.refused() ? "refused" : it.connections()))
+                .toList();
+    }
+
+    private List<ClientReport.Server> servers(String name) throws IOException {
+        return admin.agent
+                .daemon()
+                .call(Routes.RECENT_CLIENTS, new AccessRequest(name, null, null))
+                .servers();
+    }
+
+    private List<String> entries(String name) throws IOException {
+        return entries(servers(name).getFirst());
+    }
+
+    private static List<String> entries(ClientReport.Server server) {
+        return server.entries().stream()
+                .map(it -> it.client() + ":" + it.port() + "/" + it.protocol())
+                .toList();
+    }
+
+    @Test
+    void replicasAddUpAndEachConnectionCountsOnce() throws IOException {
+        IpAddress db = second.up("shop-db-1", true);
+        IpAddress near = second.up("shop-web-1", false);
+        IpAddress far = admin.up("shop-web-2", false);
+        hosts.pass(3);
+        connect(near, db, TCP, 5432);
+        connect(far, db, TCP, 5432);
+        connect(far, db, TCP, 5432);
+        connect(db, far, UDP, 8125);
+
+        assertEquals(List.of("db web:8125/udp 1", "web db:5432/tcp 3"), lines((String) null));
+        ConnectionSummary toDb = report(null).connections().getLast();
+        assertEquals(300, toDb.bytes());
+        assertEquals(List.of("a", "b"), toDb.client().nodes());
+        assertEquals(List.of(), report(null).missing());
+    }
+
+    @Test
+    void onlyTrafficWithinTheOverlayThatHasArrivedIsListed() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        var unanswered = new Flow(TCP, web, 40_000, db, 1);
+        track(web, entry(unanswered, unanswered.reversed(), false));
+        var oneWay = new Flow(UDP, web, 40_000, db, 514);
+        track(db, entry(oneWay, oneWay.reversed(), false));
+        connect(web, IpAddress.parse("192.0.2.1"), TCP, 443);
+        connect(IpAddress.parse("192.0.2.1"), web, TCP, 80);
+        connect(web, web, TCP, 9000);
+
+        assertEquals(List.of("web db:514/udp 1"), lines((String) null));
+    }
+
+    @Test
+    void ipv6AndAStableAddressCountAsTheContainer() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        ClusterId cluster = admin.agent.saved().cluster().id();
+        var overIpv6 =
+                new Flow(
+                        TCP,
+                        NodeAddress.container(cluster, web),
+                        40_000,
+                        NodeAddress.container(cluster, db),
+                        5432);
+        track(db, entry(overIpv6, overIpv6.reversed(), true));
+        track(
+                web,
+                entry(
+                        new Flow(TCP, web, 40_000, IpAddress.parse("247.0.0.1"), 80),
+                        new Flow(TCP, db, 80, web, 40_000),
+                        true));
+
+        assertEquals(List.of("web db:80/tcp 1", "web db:5432/tcp 1"), lines((String) null));
+    }
+
+    @Test
+    void aNameReadsOnlyItsOwnTablesButFindsItsRefusalsElsewhere() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        IpAddress backup = run(second, "backup");
+        setRule("db", "backup");
+        connect(backup, db, TCP, 5432);
+        connect(backup, web, TCP, 80);
+        refuse(second, web, db, 5432);
+
+        assertEquals(List.of("backup web:80/tcp 1", "web db:5432/tcp refused"), lines("WEB"));
+        assertEquals(List.of(), second.agent.host().namespaces().scanned);
+        assertEquals(lines("web"), lines(web.toString()));
+        assertRefused("no running container or device is named wbe", () -> report("wbe"));
+    }
+
+    @Test
+    void aRefusalEndsOnceTheRuleAdmitsTheClient() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        refuse(second, web, db, 5432);
+        refuse(second, web, db, 22);
+        setRule("db", "web:5432");
+
+        assertEquals(List.of("web db:22/tcp refused"), lines((String) null));
+    }
+
+    @Test
+    void aDeviceAndANodeAreNamed() throws IOException {
+        IpAddress db = run(second, "db");
+        IpAddress laptop = addDevice(admin, "laptop");
+        hosts.pass(3);
+        connect(laptop, db, TCP, 5432);
+        connect(admin.agent.nodeAddress(), db, TCP, 9187);
+        refuse(second, laptop, IpAddress.parse("192.168.1.2"), 22);
+
+        assertEquals(List.of("laptop b:22/tcp refused", "laptop db:5432/tcp 1"), lines("laptop"));
+        assertEquals(List.of("a db:9187/tcp 1"), lines("a"));
+        assertEquals(
+                ConnectionSummary.Kind.DEVICE,
+                report("laptop").connections().getFirst().client().kind());
+    }
+
+    @Test
+    void silentAndOutdatedNodesAreNamedAndTheClientsFillIn() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        connect(web, db, TCP, 5432);
+        second.powerOff();
+        worker.agent.rollBack(Capability.WORKERS, admin.agent);
+        hosts.agents.pass(Duration.ofMillis(100));
+
+        ConnectionReport report = report(null);
+
+        assertEquals(List.of("web db:5432/tcp 1"), lines(report.connections()));
+        assertEquals(
+                List.of("b SILENT", "vps OUTDATED"),
+                report.missing().stream().map(it -> it.name() + " " + it.reason()).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2500, 2500, 0", "20001, 20000, 1"})
+    void aLongListArrivesInPagesUpToItsLimit(int ports, int listed, int missing)
+            throws IOException {
+        IpAddress scanner = run(second, "scanner");
+        IpAddress db = run(second, "db");
+        IntStream.rangeClosed(1, ports).forEach(it -> connect(scanner, db, UDP, it));
+
+        ConnectionReport report = report("db");
+
+        assertEquals(listed, report.connections().size());
+        assertEquals(missing, report.missing().size());
+    }
+
+    @Test
+    void aWorkerNeitherAsksNorSpeaksForOtherNodes() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        IpAddress impostor = run(worker, "impostor", "web");
+        connect(impostor, db, TCP, 5432);
+        refuse(worker, web, db, 22);
+
+        assertEquals(List.of(impostor + " db:5432/tcp 1"), lines((String) null));
+        assertEquals(List.of("vps"), report(null).connections().getFirst().client().nodes());
+        assertEquals(List.of(), entries("db"));
+        assertEquals(
+                List.of(impostor + " db:5432/tcp 1"), lines(servers("db").getFirst().unnamed()));
+        assertRefused(
+                "is a worker",
+                () -> worker.agent.daemon().call(Routes.CONNECTIONS, new ConnectionsRequest(null)));
+        assertNull(
+                new WorkerRequests(
+                                admin.agent.components().core.map().get(),
+                                worker.agent.saved().own())
+                        .confine(new Request.Traffic(1, 0, null)));
+    }
+
+    @Test
+    void aClientKeepsItsNameAfterItsRemoval() throws IOException {
+        IpAddress db = run(admin, "db");
+        connect(run(second, "backup"), db, TCP, 5432);
+        IpAddress impostor = run(worker, "impostor");
+        connect(impostor, db, TCP, 5432);
+        second.docker.remove("backup");
+        worker.docker.remove("impostor");
+        hosts.pass(20);
+
+        assertEquals(List.of(impostor + " db:5432/tcp 1", "backup db:5432/tcp 1"), lines("db"));
+        assertEquals(List.of("backup db:5432/tcp 1"), lines("backup"));
+        assertEquals(List.of("backup:5432/tcp"), entries("db"));
+    }
+
+    @Test
+    void theSuggestedEntriesAdmitExactlyTheClientsThatWereSeen() throws IOException {
+        IpAddress db = second.up("shop-db-1", true);
+        Set<IpAddress> clients =
+                Set.of(
+                        admin.up("shop-web-1", false),
+                        admin.up("blog-cron-1", false),
+                        admin.up("tools-backup-1", false),
+                        run(admin, "happy_turing", "exporter"),
+                        run(worker, "edge", "proxy"),
+                        addDevice(admin, "laptop"));
+        admin.up("blog-web-1", false);
+        second.up("shop-cron-1", false);
+        hosts.pass(3);
+        clients.forEach(it -> connect(it, db, TCP, 5432));
+
+        List<String> entries = entries("db");
+
+        assertEquals(
+                Stream.of("backup", "cron.blog", "exporter", "laptop", "proxy", "web.shop")
+                        .map(it -> it + ":5432/tcp")
+                        .toList(),
+                entries);
+        setRule("db", String.join(",", entries));
+        hosts.pass(5);
+        assertEquals(clients, second.admitted(db));
+    }
+
+    @Test
+    void aServiceThatTheServersProjectHasStoppedIsStillToldApart() throws IOException {
+        IpAddress db = second.up("shop-db-1", true);
+        second.up("shop-cron-1", false);
+        hosts.pass(3);
+        second.docker.stop("shop-cron-1");
+        IpAddress cron = admin.up("blog-cron-1", false);
+        hosts.pass(3);
+        connect(cron, db, TCP, 5432);
+
+        assertEquals(List.of("cron.blog:5432/tcp"), entries("db"));
+    }
+
+    @Test
+    void aRuleNeedsNoEntryForItsOwnHostAndHasNoneForOtherHostsOrPings() throws IOException {
+        IpAddress db = run(second, "db");
+        IpAddress web = run(admin, "web");
+        connect(second.agent.nodeAddress(), db, TCP, 5432);
+        connect(admin.agent.nodeAddress(), db, TCP, 9187);
+        connect(web, db, 1, 0);
+
+        assertEquals(List.of(), entries("db"));
+        assertEquals(
+                List.of("a db:9187/tcp 1", "web db:other 1"),
+                lines(servers("db").getFirst().unnamed()));
+    }
+
+    @Test
+    void theWholeNetworkGetsARuleForEachServer() throws IOException {
+        IpAddress db = run(second, "db");
+        IpAddress web = run(admin, "web");
+        IpAddress proxy = run(worker, "proxy");
+        IpAddress unlisted = run(worker, "unlisted");
+        connect(proxy, web, TCP, 80);
+        connect(web, db, TCP, 5432);
+        connect(web, unlisted, TCP, 25);
+
+        List<ClientReport.Server> all = servers("*");
+
+        assertEquals(
+                List.of("db [web:5432/tcp]", "web [proxy:80/tcp]", "* []"),
+                all.stream().map(it -> it.name() + " " + entries(it)).toList());
+        assertEquals(List.of("web " + unlisted + ":25/tcp 1"), lines(all.getLast().unnamed()));
+    }
+}

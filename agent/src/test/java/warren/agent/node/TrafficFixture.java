@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.agent.node;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import warren.agent.machine.firewall.FlowGroup;
+import warren.control.AccessRequest;
+import warren.control.DeviceRequest;
+import warren.control.Routes;
+import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.Flow;
+import warren.net.IpAddress;
+
+/// An admin, a second admin and a worker in memory, whose containers' conntrack tables the tests
+/// fill.
+abstract class TrafficFixture extends AdminAndWorker {
+    static final int TCP = 6;
+    static final int UDP = 17;
+
+    DockerHost second;
+
+    @BeforeEach
+    void addAdmin() throws IOException {
+        second = hosts.join("b", admin);
+    }
+
+    static Connection entry(Flow request, Flow reply, boolean replied) {
+        return new Connection(
+                request,
+                reply,
+                false,
+                false,
+                replied,
+                false,
+                0,
+                replied,
+                100,
+                new Connection.Key(2, ByteBuffer.allocate(0), 0));
+    }
+
+    /// Adds an entry to the table of one container.
+    void track(IpAddress container, Connection entry) {
+        for (DockerHost host : hosts.all) {
+            host.agent
+                    .host()
+                    .namespaces()
+                    .conntrack
+                    .computeIfAbsent(container, _ -> new ArrayList<>())
+                    .add(entry);
+        }
+    }
+
+    /// Adds a connection to the tables of both ends.
+    void connect(IpAddress client, IpAddress server, int protocol, int port) {
+        var request = new Flow(protocol, client, 40_000, server, port);
+        List.of(client, server).forEach(it -> track(it, entry(request, request.reversed(), true)));
+    }
+
+    static void refuse(DockerHost host, IpAddress client, IpAddress server, int port) {
+        host.agent.host().filter().refusals.add(FlowGroup.of(client, server, TCP, port));
+    }
+
+    void setRule(String name, String allow) throws IOException {
+        admin.agent.daemon().call(Routes.SET_ACCESS, new AccessRequest(name, allow, "warren"));
+        hosts.pass(2);
+    }
+
+    static IpAddress addDevice(DockerHost gateway, String name) throws IOException {
+        return IpAddress.parse(
+                gateway.agent
+                        .daemon()
+                        .call(
+                                Routes.ADD_DEVICE,
+                                new DeviceRequest(name, null, null, null, false, null))
+                        .device()
+                        .address());
+    }
+}

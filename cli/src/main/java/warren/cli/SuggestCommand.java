@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import warren.control.AccessRequest;
+import warren.control.Routes;
+
+/// `warren access suggest`: watches a name's clients, and prints the commands that admit them.
+final class SuggestCommand {
+    static final Option FOR =
+            Option.valued("--for", "DURATION", "how long suggest watches (default: 1m)");
+
+    private SuggestCommand() {}
+
+    static int run(Arguments arguments, Console console) throws IOException, UsageException {
+        arguments.requireOnly(2, Option.NETWORK, FOR);
+        var request =
+                new AccessRequest(
+                        arguments.requiredOperand(1, "NAME"),
+                        null,
+                        arguments.value(Option.NETWORK));
+        Duration period = arguments.duration(FOR, Duration.ofMinutes(1), Duration.ofDays(31));
+        long startNanos = System.nanoTime();
+        var rules = new SuggestedRules();
+        rules.add(console.agent().call(Routes.RECENT_CLIENTS, request));
+        console.errors()
+                .paragraph(
+                        "",
+                        "Watching for %s. Use every feature of the application meanwhile, because a client that stays silent is left out. Ctrl-C ends the watch early."
+                                .formatted(Quantity.age(period.toSeconds())));
+        try (var _ =
+                new Interruption(
+                        () -> {
+                            int _ = rules.print(console);
+                        })) {
+            for (Duration left = remaining(period, startNanos);
+                    left.isPositive();
+                    left = remaining(period, startNanos)) {
+                Console.pause(Collections.min(List.of(left, ConnectionsCommand.SAMPLE_INTERVAL)));
+                try {
+                    rules.add(console.agent().call(Routes.RECENT_CLIENTS, request));
+                } catch (IOException _) { // the agent or the server may be restarting
+                    rules.addFailure();
+                }
+            }
+        }
+        return rules.print(console);
+    }
+
+    private static Duration remaining(Duration period, long startNanos) {
+        return period.minusNanos(System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package warren.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.machine.container.AccessRule;
+import warren.control.ClientReport;
+import warren.control.ConnectionReport;
+import warren.control.ConnectionSummary;
+import warren.control.Event;
+import warren.control.EventReport;
+import warren.control.MissingNode;
+import warren.control.NodeRef;
+
+/// `warren connections`, `warren access suggest` and `warren events`.
+final class TrafficCommandsTest extends FakeAgentFixture {
+    private static final MissingNode SILENT = new MissingNode("c", "0c", MissingNode.Reason.SILENT);
+
+    private static ConnectionSummary summary(
+            String client, ConnectionSummary.Kind kind, int port, int connections, Long bytes) {
+        return new ConnectionSummary(
+                new ConnectionSummary.End(client, kind, "10.100.0.9", List.of("vps")),
+                new ConnectionSummary.End(
+                        "db", ConnectionSummary.Kind.CONTAINER, "10.100.0.3", List.of("b")),
+                "backend",
+                port == 0 ? "other" : "tcp",
+                port,
+                connections == 0,
+                connections,
+                bytes);
+    }
+
+    private static ClientReport.Server server(
+            String name, List<ConnectionSummary> unnamed, String... entries) {
+        return new ClientReport.Server(
+                name,
+                "backend",
+                Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
+                unnamed,
+                List.of());
+    }
+
+    private static ClientReport.Entry entry(String text) {
+        String[] parts = text.split("[:/]", -1);
+        return new ClientReport.Entry(parts[0], Integer.parseInt(parts[1]), parts[2]);
+    }
+
+    private static String rule(Collection<String> entries) {
+        return SuggestedRules.rule(
+                entries.stream().map(TrafficCommandsTest::entry).collect(Collectors.toSet()));
+    }
+
+    private int print(ClientReport... reports) {
+        var rules = new SuggestedRules();
+        List.of(reports).forEach(rules::add);
+        return rules.print(FakeAgent.console(socket, out, err));
+    }
+
+    @Test
+    void connectionsAreATableWithTheirPeriodAndTheMissingNodes() {
+        var report =
+                new ConnectionReport(
+                        List.of(
+                                summary("10.100.0.9", ConnectionSummary.Kind.CONTAINER, 0, 1, null),
+                                summary("laptop", ConnectionSummary.Kind.DEVICE, 5432, 0, null),
+                                summary("web", ConnectionSummary.Kind.CONTAINER, 5432, 12, 2048L)),
+                        List.of(SILENT));
+        agent.answer("/v1/connections", 200, report.jsonText());
+
+        List<String> lines = run(Exit.DONE, "connections db").lines().toList();
+
+        assertEquals(
+                List.of(
+                        "CLIENT             SERVER  NETWORK      PORT  CONNECTIONS    BYTES",
+                        "10.100.0.9 on vps  db      backend     other            1        -",
+                        "laptop (device)    db      backend  5432/tcp      refused        -",
+                        "web                db      backend  5432/tcp           12  2.0 KiB"),
+                lines.subList(0, 4));
+        assertTrue(lines.get(5).contains("last 2 minutes"));
+        assertEquals("incomplete: c did not answer", lines.getLast());
+        assertTrue(agent.requests().getFirst().endsWith("{\"name\":\"db\"}"));
+        assertEquals(report.jsonText() + "\n", run(Exit.DONE, "connections --json"));
+    }
+
+    @Test
+    void watchingKeepsEachLineWithItsHighestFigures() {
+        var collected = new CollectedConnections();
+        collected.add(
+                List.of(
+                        summary("web", ConnectionSummary.Kind.CONTAINER, 80, 5, 10L),
+                        summary("cron", ConnectionSummary.Kind.CONTAINER, 80, 1, null)));
+        collected.add(List.of(summary("web", ConnectionSummary.Kind.CONTAINER, 80, 2, 30L)));
+
+        assertEquals(
+                List.of(
+                        summary("cron", ConnectionSummary.Kind.CONTAINER, 80, 1, null),
+                        summary("web", ConnectionSummary.Kind.CONTAINER, 80, 5, 30L)),
+                collected.list());
+    }
+
+    @Test
+    void suggestPrintsOnlyTheCommandAndChangesNothing() {
+        agent.answer(
+                "/v1/access/clients",
+                200,
+                new ClientReport(List.of(server("db", List.of(), "web:5432/tcp")), List.of())
+                        .jsonText());
+
+        assertEquals(
+                "warren access set db web:5432/tcp --network backend\n",
+                run(Exit.DONE, "access suggest db --for 1s"));
+        assertTrue(
+                agent.requests().stream()
+                        .allMatch(it -> it.startsWith("POST /v1/access/clients ")));
+        run(Exit.USAGE, "access suggest db --for soon");
+        run(Exit.USAGE, "access set db web --for 1m");
+    }
+
+    @Test
+    void theRuleThatClosesTheNetworkComesLastAndSamplesAddUp() {
+        assertEquals(
+                Exit.DONE,
+                print(
+                        new ClientReport(
+                                List.of(
+                                        server("web", List.of(), "proxy:80/tcp"),
+                                        server("*", List.of())),
+                                List.of(SILENT)),
+                        new ClientReport(
+                                List.of(
+                                        server("web", List.of(), "laptop:80/tcp"),
+                                        server("db", List.of(), "web:5432/tcp")),
+                                List.of())));
+
+        assertEquals(
+                """
+        warren access set db web:5432/tcp --network backend &&
+        warren access set web 'laptop:80/tcp,proxy:80/tcp' --network backend &&
+        warren access set '*' none --network backend
+        """,
+                out.toString(UTF_8));
+        assertTrue(err.toString(UTF_8).contains("at times c did not answer"));
+    }
+
+    @Test
+    void noRuleIsSuggestedIfAServersNodeNeverAnswered() {
+        assertEquals(
+                Exit.FAILED,
+                print(
+                        new ClientReport(
+                                List.of(server("db", List.of(), "web:5432/tcp")),
+                                List.of(SILENT))));
+
+        assertEquals("", out.toString(UTF_8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9187, 1, the entry *:9187/tcp", "0, 0, pings"})
+    void aClientThatTheRuleWouldCutOffIsNamed(int port, int exit, String advice) {
+        var unnamed = summary("vps", ConnectionSummary.Kind.NODE, port, 1, null);
+
+        assertEquals(
+                exit,
+                print(
+                        new ClientReport(
+                                List.of(server("db", List.of(unnamed), "web:5432/tcp")),
+                                List.of())));
+        assertTrue(
+                err.toString(UTF_8).contains("vps (node)") && err.toString(UTF_8).contains(advice),
+                () -> err.toString(UTF_8));
+    }
+
+    @Test
+    void theShortestRuleAdmitsExactlyWhatWasSeen() {
+        long seed = Long.getLong("warren.seed", 1);
+        Random random = new Random(seed);
+        List<String> all =
+                IntStream.range(0, 48)
+                        .mapToObj(
+                                it ->
+                                        "%s:%d/%s"
+                                                .formatted(
+                                                        it < 24 ? "a" : "b",
+                                                        1 + it % 24 / 2,
+                                                        it % 2 == 0 ? "tcp" : "udp"))
+                        .toList();
+        for (int round = 0; round < 200; round++) {
+            Set<String> seen =
+                    all.stream().filter(_ -> random.nextBoolean()).collect(Collectors.toSet());
+            AccessRule rule = AccessRule.parse(rule(seen));
+            for (String each : all) {
+                AccessRule.Entry probe = AccessRule.parse(each).entries().getFirst();
+                assertEquals(
+                        seen.contains(each),
+                        rule.entries().stream()
+                                .anyMatch(
+                                        it ->
+                                                it.name().equals(probe.name())
+                                                        && it.ports().overlaps(probe.ports())),
+                        "seed " + seed);
+            }
+        }
+        assertEquals("a:1-12,b:1-12", rule(all));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2h, 2027-01-09T10:00:00Z",
+        "7 days, 2027-01-02T12:00:00Z",
+        "2027-01-08, 2027-01-07T23:00:00Z",
+        "2027-01-08 14:30, 2027-01-08T13:30:00Z",
+        "2027-01-08 14:30:05, 2027-01-08T13:30:05Z",
+        "2027-01-08t14:30:05z, 2027-01-08T14:30:05Z",
+        "2027-01-08T14:30:00-05:00, 2027-01-08T19:30:00Z"
+    })
+    void sinceTakesADurationOrATime(String text, Instant expected) throws UsageException {
+        assertEquals(
+                expected,
+                EventsCommand.parseTime(
+                        text, Instant.parse("2027-01-09T12:00:00Z"), ZoneId.of("Europe/Berlin")));
+    }
+
+    @Test
+    void eventsAreFilteredByTheirTime() {
+        Event old = Event.of(Instant.parse("2020-01-01T10:00:00Z"), Event.Kind.NODE_LEFT, "old");
+        Event added =
+                Event.of(Instant.parse("2020-02-01T10:00:00Z"), Event.Kind.DEVICE_ADDED, "laptop")
+                        .withAddress("10.100.0.9")
+                        .onNetwork("warren")
+                        .causedBy(new NodeRef("vps", "0a"));
+        var report = new EventReport(old.time(), 0, List.of(old, added));
+        agent.answer("/v1/events", 200, report.jsonText());
+
+        assertEquals(
+                new EventReport(old.time(), 0, List.of(added)).jsonText() + "\n",
+                run(Exit.DONE, "events --since 2020-01-15 --json"));
+        Stream.of("yesterday", "2020-13-01", "", "1M")
+                .forEach(it -> run(Exit.USAGE, "events --since=" + it));
+        out.reset();
+        EventsCommand.print(
+                report, ZoneId.of("Europe/Berlin"), FakeAgent.console(socket, out, err).report());
+        assertEquals(
+                """
+        TIME                 BY   EVENT
+        2020-01-01 11:00:00  -    node old left
+        2020-02-01 11:00:00  vps  device laptop was added at 10.100.0.9 on network warren
+
+        This node has recorded what it saw since 2020-01-01 11:00:00. Times are in the zone Europe/Berlin.
+        """,
+                out.toString(UTF_8));
+    }
+}
