@@ -10,8 +10,7 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     /// What a rule for one name on one network would have to admit.
     ///
     /// @param name `*` stands for the servers whose name is unknown
-
-    /// @param unnamed the traffic that no such entry can admit
+    /// @param unnamed the traffic that no [Entry] can admit
     /// @param refused the traffic that is refused already
     public record Server(
             String name,

@@ -12,9 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
+import warren.agent.diagnostics.traffic.FlowCount;
+import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.DiagnosticDatagram;
 import warren.cluster.node.ExtremeValues;
@@ -22,6 +25,7 @@ import warren.cluster.policy.WorkerPolicy;
 import warren.control.AccessRequest;
 import warren.control.CancelledInvitation;
 import warren.control.CheckResponse;
+import warren.control.ConnectionsRequest;
 import warren.control.ContainerRule;
 import warren.control.ContainerStatus;
 import warren.control.MatrixRequest;
@@ -37,6 +41,7 @@ import warren.control.PortReport;
 import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.RuleConfirmation;
+import warren.control.TrafficPage;
 import warren.control.WhyRequest;
 import warren.control.WhyResult;
 import warren.net.IpAddress;
@@ -58,6 +63,8 @@ final class ExtremeDiagnostics {
                             "255.255.255.255",
                             "a:99999999999",
                             "firewall"));
+    private final List<IpAddress> addresses =
+            new ArrayList<>(List.of(IpAddress.v4(0), IpAddress.v6(-1, -1)));
     private final ExtremeValues values;
     private final MessageKinds kinds;
     private final Set<Ask> answered = EnumSet.noneOf(Ask.class);
@@ -77,6 +84,7 @@ final class ExtremeDiagnostics {
         this.kinds = kinds;
         for (Agents.Agent agent : agents.all()) {
             ids.add(agent.saved().own().id().toString());
+            addresses.addAll(List.of(agent.container(), agent.nodeAddress()));
             texts.addAll(List.of(agent.name(), agent.container().toString(), ids.getLast()));
         }
         kinds.expect(Ask.class);
@@ -95,10 +103,10 @@ final class ExtremeDiagnostics {
         String node =
                 switch (ask) {
                     case WHY -> "";
-                    case CONFIRMATION -> "1";
+                    case CONFIRMATION, TRAFFIC -> "1";
                     default -> ids.getLast();
                 };
-        send(new MemberQuestion(ask, node, target, null));
+        send(new MemberQuestion(ask, node, target, ask == Ask.TRAFFIC ? "0" : null));
         send(
                 new MemberQuestion(
                         ask,
@@ -118,6 +126,8 @@ final class ExtremeDiagnostics {
         Daemon api = victim.daemon();
         api.call(Routes.DOCTOR);
         api.call(Routes.RULES);
+        api.call(Routes.CONNECTIONS, new ConnectionsRequest(null));
+        api.call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, null));
         api.call(Routes.SET_ACCESS, new AccessRequest("unused", "none", null));
         api.call(Routes.CANCELLED_INVITATIONS, new NodeRequest(ids.getLast()));
         api.call(Routes.MATRIX, new MatrixRequest(ids, ids));
@@ -164,10 +174,28 @@ final class ExtremeDiagnostics {
             case PLACEMENT -> record(Placement.class).json();
             case KNOCK -> record(CheckResponse.class).json();
             case CONFIRMATION -> record(RuleConfirmation.class).json();
+            case TRAFFIC -> traffic().json();
             case PATHS -> record(MatrixRow.class).json();
             case INVITATIONS -> Message.json(List.of(record(CancelledInvitation.class)));
             case RULES -> Message.json(List.of(record(ContainerRule.class)));
         };
+    }
+
+    private TrafficPage traffic() {
+        Supplier<FlowCount> flow =
+                () ->
+                        new FlowCount(
+                                FlowGroup.of(
+                                        values.pick(addresses),
+                                        values.pick(addresses),
+                                        values.pick(1, 6, 17),
+                                        values.pick(0, 65535)),
+                                values.random().nextBoolean(),
+                                values.pick(0, Integer.MAX_VALUE),
+                                values.pick(0L, Long.MAX_VALUE));
+        String flows = FlowCount.encode(Stream.generate(flow).limit(200).toList());
+        return new TrafficPage(
+                values.pick(flows, flows, text()), values.random().nextBoolean(), false);
     }
 
     private <T> T record(Class<T> type) {

@@ -193,7 +193,7 @@ public record DiagnosticClient(
         Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
         Map<T, R> results = new ConcurrentHashMap<>();
         long startNanos = host.nanoTime();
-        Supplier<Boolean> worker =
+        Supplier<@Nullable Boolean> worker =
                 () -> {
                     for (T item = waiting.poll();
                             item != null && host.nanoTime() - startNanos < timeout.toNanos();
@@ -207,7 +207,7 @@ public record DiagnosticClient(
                 };
         List<AsyncResult<Boolean>> running = new ArrayList<>();
         while (running.size() < Math.min(threads, items.size())) {
-            running.add(async(worker::get));
+            running.add(async(worker));
         }
         AsyncResult.await(host, running, timeout.multipliedBy(2));
         return Map.copyOf(results);

@@ -38,13 +38,6 @@ public final class RefusalRules {
         """
                     .formatted(TEST_PORT);
 
-    /// The first rule refreshes a known element, whatever the sender's rate.
-    private static final String UPDATE =
-            """
-        %1$s @%2$s update @%2$s { %1$s } return
-        update @%3$s { %4$s saddr limit rate 30/minute burst 64 packets } update @%2$s { %1$s }
-        """;
-
     private RefusalRules() {}
 
     static void add(NftScript script) {
@@ -78,9 +71,14 @@ public final class RefusalRules {
         return "typeof " + family + " saddr; " + EXPIRY;
     }
 
+    /// The first rule refreshes a known element, whatever the sender's rate.
     private static String update(String family, int version) {
         String key = "%1$s saddr . %1$s daddr . meta l4proto . th dport".formatted(family);
-        return UPDATE.formatted(key, REFUSALS + version, SENDERS + version, family);
+        return """
+        %1$s @%2$s update @%2$s { %1$s } return
+        update @%3$s { %4$s saddr limit rate 30/minute burst 64 packets } update @%2$s { %1$s }
+        """
+                .formatted(key, REFUSALS + version, SENDERS + version, family);
     }
 
     /// The refusals of the last two minutes, with the addresses that the packets had. Loading the

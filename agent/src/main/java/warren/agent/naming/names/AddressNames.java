@@ -243,8 +243,11 @@ public final class AddressNames {
         String key = NameEncoding.key(name);
         return Stream.concat(
                 table.all(key, _ -> true).stream(),
-                former.keySet().stream()
-                        .filter(it -> former.get(it).names().has(key) && owner(it).names.has(key)));
+                former.values().stream()
+                        .map(FormerContainers.Former::names)
+                        .filter(it -> it.has(key))
+                        .map(PublishedContainer::address)
+                        .filter(it -> owner(it).names.has(key)));
     }
 
     /// Like [#find], but the text may also be an address or the name of a node, in any case.
