@@ -7,7 +7,7 @@
 
   <groupId>warren</groupId>
   <artifactId>warren</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Warren</name>
   <description>One encrypted network for containers on several machines.</description>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>warren</groupId>
     <artifactId>warren</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>net</artifactId>
   <name>Warren :: net</name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>warren</groupId>
     <artifactId>warren</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>websocket</artifactId>
   <name>Warren :: websocket</name>
