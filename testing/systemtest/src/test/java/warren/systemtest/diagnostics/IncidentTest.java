@@ -176,7 +176,7 @@ final class IncidentTest {
     void aHomeNodeTellsWhatTheEvictedServerHasDone() {
         Instant start = Instant.now().minusSeconds(1);
         var laptop = new Laptop(internet.machine("laptop", 4));
-        laptop.up(vps.warren("device", "add", "laptop.vps").orFail().out());
+        laptop.up(vps.warren("device", "add", "laptop").orFail().out());
         Await.until(
                 "home records the laptop's attempt",
                 () -> {
