@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.control.AgentClient;
+import warren.control.ConnectionsRequest;
 import warren.control.MatrixRequest;
 import warren.control.Message;
 import warren.control.NodeStatus;
@@ -43,6 +44,8 @@ record WebRoutes(AgentClient agent, NodeStatus node) {
                 case "api/containers" ->
                         Response.json(Message.jsonText(agent.call(Routes.CONTAINERS)));
                 case "api/devices" -> Response.json(Message.jsonText(agent.call(Routes.DEVICES)));
+                case "api/rules" -> Response.json(Message.jsonText(agent.call(Routes.RULES)));
+                case "api/connections" -> connections();
                 case "api/matrix" -> matrix(values(rawQuery, "row"), values(rawQuery, "column"));
                 case "api/why" -> why(values(rawQuery, "from"), values(rawQuery, "to"));
                 default -> file(path);
@@ -51,6 +54,11 @@ record WebRoutes(AgentClient agent, NodeStatus node) {
             return Response.error(
                     502, Objects.requireNonNullElse(e.getMessage(), "the agent does not answer"));
         }
+    }
+
+    private Response connections() throws IOException {
+        return Response.json(
+                agent.call(Routes.CONNECTIONS, new ConnectionsRequest(null)).jsonText());
     }
 
     private Response matrix(List<String> rows, List<String> columns) throws IOException {
