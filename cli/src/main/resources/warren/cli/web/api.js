@@ -17,11 +17,18 @@
  * @typedef {{id: string, cells: Cell[], findings: Finding[]}} Row
  * @typedef {{node: string, state: 'good' | 'bad' | 'unknown', text: string}} CheckLine
  * @typedef {{good: boolean, headline: string, steps: CheckLine[], findings?: Finding[], attempts?: Attempt[], diagnoses?: Diagnosis[]}} Explanation
- * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], devices: Device[], matrix: Row[], why: Explanation}} Routes
+ * @typedef {{name: string, kind: 'container' | 'device' | 'exposed' | 'node' | 'unknown', address: string, nodes: string[]}} End
+ * @typedef {{client: End, server: End, network: string, protocol: string, port: number, refused: boolean, connections: number, bytes?: ?number}} ConnectionSummary
+ * @typedef {{name: string, id: string, reason: 'silent' | 'outdated' | 'incomplete' | 'unknown'}} MissingNode
+ * @typedef {{connections: ConnectionSummary[], missing: MissingNode[]}} ConnectionReport
+ * @typedef {{address: string, allow?: ?string, networkRules: string[]}} ContainerRule
+ * @typedef {{node: LocalNode, status: Status, peers: Member[], containers: Container[], devices: Device[], matrix: Row[], why: Explanation, connections: ConnectionReport, rules: ContainerRule[]}} Routes
  */
 
 const POLL_MILLIS = 3000;
 const TIMEOUT_MILLIS = 25000;
+/** Longer than the server waits for the agent, so that no report is abandoned while the nodes still work on it. */
+const CONNECTIONS_TIMEOUT_MILLIS = 100_000;
 
 /**
  * @template {keyof Routes} R
@@ -31,7 +38,8 @@ const TIMEOUT_MILLIS = 25000;
  */
 export async function get(route, query = []) {
   const url = `api/${route}?${new URLSearchParams(query)}`;
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) }).catch(() => {
+  const signal = AbortSignal.timeout(route === 'connections' ? CONNECTIONS_TIMEOUT_MILLIS : TIMEOUT_MILLIS);
+  const response = await fetch(url, { signal }).catch(() => {
     throw new Error('`warren web` does not answer; check that it and any SSH tunnel are running');
   });
   if (!response.ok) throw new Error(await response.text());
@@ -64,5 +72,26 @@ export function poll(task) {
   }
   document.addEventListener('visibilitychange', run);
   timer = setTimeout(run);
+  return run;
+}
+
+/**
+ * Repeats an expensive task while it is wanted and the tab is visible. Nothing shortens the pause after a run.
+ * @param {() => boolean} isWanted
+ * @param {number} pauseMillis
+ * @param {() => Promise<void>} task
+ * @returns {() => void} to be called when the task may have become wanted
+ */
+export function pollWhile(isWanted, pauseMillis, task) {
+  let busy = false;
+  function run() {
+    if (busy || document.hidden || !isWanted()) return;
+    busy = true;
+    task().finally(() => setTimeout(() => {
+      busy = false;
+      run();
+    }, pauseMillis));
+  }
+  document.addEventListener('visibilitychange', run);
   return run;
 }
