@@ -4,17 +4,28 @@
 /** @param {string} id */
 export const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** @typedef {Record<string, string | number | boolean>} Attributes */
+
 /**
- * @param {string} tag
- * @param {Record<string, string | number | boolean>} attributes
+ * @template {Element} E
+ * @param {E} result
+ * @param {Attributes} attributes
  * @param {(Node | string)[]} children
  */
-export function element(tag, attributes = {}, ...children) {
-  const result = document.createElement(tag);
+function fill(result, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) result.setAttribute(name, String(value));
   result.append(...children);
   return result;
 }
+
+/** @type {(tag: string, attributes?: Attributes, ...children: (Node | string)[]) => HTMLElement} */
+export const element = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
+
+/** @type {(tag: string, attributes?: Attributes, ...children: (Node | string)[]) => SVGElement} */
+export const svgElement = (tag, attributes = {}, ...children) => fill(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
+
+/** @type {(number: number, noun: string) => string} */
+export const count = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 /**
  * Shows the `quoted` parts of a message as code.
@@ -48,4 +59,15 @@ export function update(parent, children) {
     }
   });
   while (parent.childNodes.length > children.length) parent.lastChild?.remove();
+}
+
+/** {@link update} reuses elements by position, so `data-key` says what a button stands for. */
+export const focusedKey = () => document.activeElement?.getAttribute('data-key') ?? '';
+
+/**
+ * @param {string} key
+ * @param {FocusOptions} [options]
+ */
+export function focusByKey(key, options) {
+  [...document.querySelectorAll('button')].find((it) => it.dataset.key === key)?.focus(options);
 }

@@ -18,7 +18,7 @@ function badge(state) {
  * @param {string[]} headings
  * @param {(Node | string)[][]} rows
  */
-function renderTable(pager, headings, rows) {
+export function renderTable(pager, headings, rows) {
   const table = element('table', { 'aria-label': pager.name },
     element('thead', {}, element('tr', {}, ...headings.map((text) => element('th', { scope: 'col' }, text)))),
     element('tbody', {}, ...rows.map((row) => element('tr', {}, ...row.map((value) => element('td', {}, value))))));

@@ -2,14 +2,16 @@
 // Connects polling, input and rendering.
 import { get, messageOf, poll } from './api.js';
 import { Cluster } from './cluster.js';
-import { byId, prose, update } from './dom.js';
+import { byId, count, prose, update } from './dom.js';
 import { renderContainers, renderDevices, renderNodes } from './lists.js';
 import { renderMatrix } from './matrix.js';
 import { Pager } from './pager.js';
 import { renderProblems } from './problems.js';
+import { showServices } from './services.js';
 import { diagnose } from './why.js';
 
 const cluster = new Cluster();
+const overview = byId('overview');
 const search = /** @type {HTMLInputElement} */ (byId('search'));
 const pagers = {
   rows: new Pager('rows', 12),
@@ -22,9 +24,6 @@ const pagers = {
 const errors = new Map();
 /** @type {string[][]} */
 let matrixQuery = [];
-
-/** @type {(number: number, noun: string) => string} */
-const count = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 function render() {
   const [error] = errors.values();
@@ -84,18 +83,30 @@ const refreshMatrix = watch(async () => {
   cluster.rows = new Map(rows.map((row) => [row.id, row]));
 });
 
+function showView() {
+  const isServices = location.hash === '#/services';
+  overview.hidden = search.hidden = isServices;
+  byId('overview-tab').setAttribute('aria-current', String(!isServices));
+  byId('services-tab').setAttribute('aria-current', String(isServices));
+  showServices(isServices);
+}
+
+window.addEventListener('hashchange', showView);
+showView();
+
 search.addEventListener('input', () => {
   for (const pager of Object.values(pagers)) pager.page = 0;
   render();
 });
 
 document.addEventListener('keydown', (event) => {
-  if (event.key !== '/' || event.target === search) return;
+  const field = overview.hidden ? byId('filter') : search;
+  if (event.key !== '/' || event.target === field) return;
   event.preventDefault();
-  search.focus();
+  field.focus();
 });
 
-document.addEventListener('click', ({ target }) => {
+overview.addEventListener('click', ({ target }) => {
   const data = target instanceof Element ? target.closest('button')?.dataset : undefined;
   if (!data) return;
   const pager = Object.values(pagers).find(({ name }) => name === data.pager);

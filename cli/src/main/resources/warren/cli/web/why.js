@@ -55,6 +55,17 @@ function report({ good, headline, steps, findings = [], attempts = [], diagnoses
   ];
 }
 
+/**
+ * Runs `warren why`, and describes its result or its failure.
+ * @param {{from: string, to: string}} request
+ * @param {string} source the name of the node that runs the test
+ */
+export async function explain(request, source) {
+  const result = await get('why', Object.entries(request))
+    .catch((error) => ({ good: false, headline: `The test did not run: ${messageOf(error)}`, steps: [] }));
+  return report(result, source);
+}
+
 /** @param {DOMStringMap} path the data of a button with {@link pathAttributes} */
 export async function diagnose({ from = '', to = '', source = '', title = '' }) {
   const request = { from, to };
@@ -62,8 +73,7 @@ export async function diagnose({ from = '', to = '', source = '', title = '' }) 
   const panel = byId('why');
   update(panel, [element('h3', {}, title), element('p', { class: 'muted' }, 'Testing…')]);
   panel.scrollIntoView({ block: 'nearest' });
-  const result = await get('why', Object.entries(request))
-    .catch((error) => ({ good: false, headline: `The test did not run: ${messageOf(error)}`, steps: [] }));
+  const parts = await explain(request, source);
   if (selected !== request) return;
-  update(panel, [element('h3', {}, `${title} at ${new Date().toLocaleTimeString()}`), ...report(result, source)]);
+  update(panel, [element('h3', {}, `${title} at ${new Date().toLocaleTimeString()}`), ...parts]);
 }
