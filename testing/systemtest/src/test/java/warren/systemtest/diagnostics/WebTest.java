@@ -54,6 +54,12 @@ final class WebTest {
     }
 
     @Test
+    @Tag("long")
+    void drawsServicesAndTheirConnections() {
+        page.run("mock-services");
+    }
+
+    @Test
     void requiresTheKey() {
         String wrong = page.url().replaceFirst("[0-9a-f]{32}", "0".repeat(32));
         for (String path : List.of("", "main.js", "api/peers")) {
