@@ -2,7 +2,6 @@
 package warren.agent.node;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,8 +9,8 @@ import warren.agent.machine.firewall.FlowGroup;
 import warren.control.AccessRequest;
 import warren.control.DeviceRequest;
 import warren.control.Routes;
-import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.Flow;
+import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
 
 /// An admin, a second admin and a worker in memory, whose containers' conntrack tables the tests
@@ -27,22 +26,12 @@ abstract class TrafficFixture extends AdminAndWorker {
         second = hosts.join("b", admin);
     }
 
-    static Connection entry(Flow request, Flow reply, boolean replied) {
-        return new Connection(
-                request,
-                reply,
-                false,
-                false,
-                replied,
-                false,
-                0,
-                replied,
-                100,
-                new Connection.Key(2, ByteBuffer.allocate(0), 0));
+    static TrackedFlow entry(Flow request, Flow reply, boolean replied) {
+        return new TrackedFlow(request, reply, replied, 100);
     }
 
     /// Adds an entry to the table of one container.
-    void track(IpAddress container, Connection entry) {
+    void track(IpAddress container, TrackedFlow entry) {
         for (DockerHost host : hosts.all) {
             host.agent
                     .host()

@@ -19,8 +19,8 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.RefusedFlows;
-import warren.linux.conntrack.Connection;
 import warren.linux.conntrack.Flow;
+import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
 
 /// Reads this node's recent traffic from the conntrack tables inside its containers. The host's own
@@ -87,8 +87,8 @@ final class TrafficReader {
     }
 
     /// @param own the IPv4 addresses of the container whose table has the entry
-    private static void add(NetworkMap map, Set<IpAddress> own, Connection entry, Totals totals) {
-        boolean inbound = own.contains(map.ipv4(entry.destination()));
+    private static void add(NetworkMap map, Set<IpAddress> own, TrackedFlow entry, Totals totals) {
+        boolean inbound = own.contains(map.ipv4(entry.request().destination()));
         // The container may translate addresses, as it does for a stable address.
         Flow flow = inbound ? entry.request() : entry.reply().reversed();
         IpAddress from = map.inOverlay(flow.source());

@@ -36,7 +36,7 @@ import warren.agent.machine.tunnel.Tunnel;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
 import warren.control.Diagnosis;
-import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.TrackedFlow;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.NetworkEvent;
 import warren.net.IpAddress;
@@ -98,7 +98,7 @@ public interface Host extends InstantSource {
 
     /// Lists the conntrack entries in a container's network namespace, or none if the namespace is
     /// gone. The receiver runs on another thread while the caller waits.
-    void scanConntrack(Container container, Consumer<Connection> receiver) throws IOException;
+    void scanConntrack(Container container, Consumer<TrackedFlow> receiver) throws IOException;
 
     /// The IPv4 DNS servers in use, including those behind systemd-resolved.
     List<IpAddress> dnsServers() throws IOException;

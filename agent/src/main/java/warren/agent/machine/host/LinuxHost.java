@@ -58,7 +58,7 @@ import warren.agent.machine.process.ServiceInstance;
 import warren.agent.machine.tunnel.Launcher;
 import warren.agent.machine.tunnel.Tunnel;
 import warren.control.Diagnosis;
-import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.TrackedFlow;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.NetworkEvent;
 import warren.linux.route.NetworkMonitor;
@@ -254,14 +254,14 @@ public final class LinuxHost implements Host {
     }
 
     @Override
-    public void scanConntrack(Container container, Consumer<Connection> receiver)
+    public void scanConntrack(Container container, Consumer<TrackedFlow> receiver)
             throws IOException {
         try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
             if (namespace != null) {
                 boolean _ =
                         namespace.run(
                                 () -> {
-                                    Conntrack.scan(receiver);
+                                    TrackedFlow.scan(receiver);
                                     return true;
                                 });
             }

@@ -2,12 +2,9 @@
 package warren.agent.machine.kernel;
 
 import java.io.IOException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.ProblemCode;
 import warren.control.Diagnosis;
-import warren.linux.conntrack.Connection;
-import warren.linux.conntrack.ConnectionTable;
 import warren.linux.sysctl.Sysctl;
 
 /// The size of the kernel's connection tracking table.
@@ -32,16 +29,6 @@ public record Conntrack(int entries, int limit) {
         Sysctl accounting = Sysctl.net("netfilter", "nf_conntrack_acct");
         if (accounting.exists()) {
             accounting.write(1);
-        }
-    }
-
-    /// Lists the entries of this network namespace. That visits each bucket of the whole host's
-    /// table, which takes 6 to 13 ms, unless the namespace has no entry.
-    public static void scan(Consumer<Connection> receiver) throws IOException {
-        if (read().entries > 0) {
-            try (ConnectionTable table = ConnectionTable.open()) {
-                table.scan(receiver);
-            }
         }
     }
 

@@ -44,7 +44,7 @@ import warren.agent.machine.tunnel.FakeTunnel;
 import warren.cluster.gossip.Gossip;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.RecordJudge;
-import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.TrackedFlow;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.route.Link;
 import warren.linux.route.LinkSettings;
@@ -423,7 +423,7 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public void scanConntrack(Container container, Consumer<Connection> receiver) {
+    public void scanConntrack(Container container, Consumer<TrackedFlow> receiver) {
         namespaces.scanned.add(container.address());
         namespaces.conntrack.getOrDefault(container.address(), List.of()).forEach(receiver);
     }

@@ -14,7 +14,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.kernel.SocketTable;
-import warren.linux.conntrack.Connection;
+import warren.linux.conntrack.TrackedFlow;
 import warren.linux.namespace.NetworkNamespace;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -35,7 +35,7 @@ public final class MemoryNamespaces {
     public final List<String> attempts = new ArrayList<>();
 
     /// The conntrack entries of each container, by its address.
-    public final Map<IpAddress, List<Connection>> conntrack = new HashMap<>();
+    public final Map<IpAddress, List<TrackedFlow>> conntrack = new HashMap<>();
 
     /// The containers whose conntrack tables were listed.
     public final List<IpAddress> scanned = new ArrayList<>();
