@@ -61,36 +61,44 @@ final class Table {
     /// Wraps the widest columns until the table fits, or until only single words are left.
     void print(ReportText report) {
         int[] widths = widths();
-        narrow(widths, report.columns());
+        int excess =
+                Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - report.columns();
+        if (excess > 0) {
+            narrow(widths, excess);
+        }
         StringBuilder text = new StringBuilder();
         appendLine(text, headers, widths);
         for (List<String> row : rows) {
-            List<List<String>> cells =
-                    IntStream.range(0, widths.length)
-                            .mapToObj(it -> wrap(row.get(it), widths[it]))
-                            .toList();
-            int height = cells.stream().mapToInt(List::size).max().orElse(0);
-            for (int line = 0; line < height; line++) {
-                int at = line;
-                appendLine(
-                        text,
-                        cells.stream().map(it -> at < it.size() ? it.get(at) : "").toList(),
-                        widths);
+            if (excess > 0) {
+                appendWrapped(text, row, widths);
+            } else {
+                appendLine(text, row, widths);
             }
         }
         report.out().print(text); // at once, because the stream flushes after each line
     }
 
-    private void narrow(int[] widths, int columns) {
-        int excess = Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - columns;
-        if (excess <= 0) {
-            return;
+    private void appendWrapped(StringBuilder text, List<String> row, int[] widths) {
+        List<List<String>> cells =
+                IntStream.range(0, widths.length)
+                        .mapToObj(it -> wrap(row.get(it), widths[it]))
+                        .toList();
+        int height = cells.stream().mapToInt(List::size).max().orElse(0);
+        for (int line = 0; line < height; line++) {
+            int at = line;
+            appendLine(
+                    text,
+                    cells.stream().map(it -> at < it.size() ? it.get(at) : "").toList(),
+                    widths);
         }
+    }
+
+    private void narrow(int[] widths, int excess) {
         int[] least =
                 IntStream.range(0, widths.length)
                         .map(it -> rightAligned.get(it) ? widths[it] : longestPart(it))
                         .toArray();
-        for (; excess > 0; excess--) {
+        for (int step = 0; step < excess; step++) {
             IntStream.range(0, widths.length)
                     .filter(it -> widths[it] > least[it])
                     .boxed()

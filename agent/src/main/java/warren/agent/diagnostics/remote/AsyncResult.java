@@ -40,7 +40,7 @@ public final class AsyncResult<T> {
         return all.stream().flatMap(each -> Stream.ofNullable(each.value())).toList();
     }
 
-    private boolean isDone() {
+    boolean isDone() {
         return done;
     }
 

@@ -47,6 +47,8 @@ public record DiagnosticClient(
     /// More than [#timeout] ever adds.
     private static final Duration MAX_EXTENSION = Duration.ofSeconds(6);
 
+    private static final long POOL_POLL_NANOS = Duration.ofMillis(10).toNanos();
+
     /// The members that have a working session with this node. A slow member may be suspect.
     public List<Member> connected() {
         Instant now = host.instant();
@@ -209,7 +211,10 @@ public record DiagnosticClient(
         while (running.size() < Math.min(threads, items.size())) {
             running.add(async(worker));
         }
-        AsyncResult.await(host, running, timeout.multipliedBy(2));
+        host.await(
+                () -> running.stream().allMatch(AsyncResult::isDone),
+                POOL_POLL_NANOS,
+                2 * timeout.toNanos());
         return Map.copyOf(results);
     }
 

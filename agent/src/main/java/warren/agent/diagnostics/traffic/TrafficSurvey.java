@@ -36,9 +36,11 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
     /// More addresses would not fit a request, so their node then reads all tables.
     private static final int MAX_ADDRESSES = 500;
 
-    /// Bounds the memory of one survey. Beyond this total, each node contributes only its first
-    /// page.
-    private static final int MAX_FLOWS = 100_000;
+    /// Bounds the memory of one survey. Beyond this total, each node still contributes a few flows,
+    /// so that some busy or hostile nodes cannot hide all others.
+    private static final int MAX_FLOWS = 60_000;
+
+    private static final int FEW_FLOWS = 40;
 
     record Result(List<FlowCount> flows, List<MissingNode> missing) {}
 
@@ -117,9 +119,14 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
             if (page == null || flows == null || flows.size() > TrafficPages.FLOWS_PER_PAGE) {
                 return number == 0 ? null : new NodeTraffic(all, true);
             }
+            if (total.addAndGet(flows.size()) > MAX_FLOWS
+                    && (page.more() || flows.size() > FEW_FLOWS)) {
+                flows.stream().limit(FEW_FLOWS).forEach(all::add);
+                break;
+            }
             all.addAll(flows);
-            if (total.addAndGet(flows.size()) > MAX_FLOWS || !page.more()) {
-                return new NodeTraffic(all, page.more() || page.incomplete());
+            if (!page.more()) {
+                return new NodeTraffic(all, page.incomplete());
             }
         }
         return new NodeTraffic(all, true);
