@@ -18,6 +18,7 @@ import warren.agent.machine.firewall.HostFirewall;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.firewall.NftRuleset;
 import warren.agent.machine.firewall.PacketFilter;
+import warren.agent.machine.firewall.PortMappingRules;
 import warren.agent.machine.firewall.RulesetProblems;
 import warren.agent.machine.firewall.UnusedAddresses;
 import warren.agent.machine.firewall.WorkerRules;
@@ -150,7 +151,8 @@ public final class FirewallStep {
                         admissions.filters(),
                         unusedAddresses(map),
                         marks,
-                        workers));
+                        workers,
+                        portMappings(map)));
         loadedAdmins = workers.admins();
     }
 
@@ -187,6 +189,10 @@ public final class FirewallStep {
             admins.removeIf(it -> !known.contains(it) && ofWorkers.stream().anyMatch(it::overlaps));
         }
         return admins;
+    }
+
+    private static PortMappingRules portMappings(NetworkMap map) {
+        return new PortMappingRules(map.local().containers().stream().anyMatch(Container::isCni));
     }
 
     private static List<NftRuleset.Forwarder> forwarders(NetworkMap map) {

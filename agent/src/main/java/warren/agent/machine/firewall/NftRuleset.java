@@ -49,7 +49,8 @@ public record NftRuleset(
         AccessFilters access,
         UnusedAddresses unused,
         FailClosedMarks marks,
-        WorkerRules workers) {
+        WorkerRules workers,
+        PortMappingRules published) {
     /// The port for probes that arrive through the tunnel, whatever the tunnel's own port is.
     public static final int INSIDE_PORT = FixedPorts.INSIDE_TUNNEL;
 
@@ -191,6 +192,7 @@ public record NftRuleset(
             MarkRules.add(script, List.of(overlay.getFirst(), overlay.getLast(), nodes));
         }
         rules.addQuarantine(workers);
+        published.addTo(script, missing);
         SpoofingRules.add(
                 script, this, senders, counted && fib, !missing.contains(NftFeature.DYNAMIC_SETS));
         if (probed) {
@@ -274,7 +276,8 @@ public record NftRuleset(
                         other.access,
                         other.unused,
                         marks,
-                        other.workers));
+                        other.workers,
+                        other.published));
     }
 
     private Map<String, String> variables(Set<NftFeature> missing) {

@@ -49,7 +49,8 @@ final class NftTable implements AutoCloseable {
                     AccessFilters.NONE,
                     UnusedAddresses.NONE,
                     FailClosedMarks.ALL,
-                    WorkerRules.NONE);
+                    WorkerRules.NONE,
+                    PortMappingRules.NONE);
 
     private final Nft nft;
     private final Path file;

@@ -203,7 +203,7 @@ class NftTableTest {
         "reject, REJECT EARLY_REJECT",
         "type nat, MASQUERADE EARLY_REJECT",
         "fib, FIB EARLY_REJECT",
-        "tcp reset, EARLY_REJECT",
+        "oif missing, EARLY_REJECT",
         "port set, PORT_REWRITING"
     })
     void aMissingFeatureDisablesOnlyItself(String syntax, String features) throws IOException {

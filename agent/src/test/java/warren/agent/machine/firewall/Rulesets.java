@@ -94,7 +94,12 @@ public final class Rulesets {
                                         "fd22::a64:800/122",
                                         "fd11:0:7::1/128"),
                                 List.of(IpAddress.parse("10.100.4.7")))
-                        : WorkerRules.NONE);
+                        : WorkerRules.NONE,
+                used.contains(Use.CONTAINERS) ? portMappings() : PortMappingRules.NONE);
+    }
+
+    private static PortMappingRules portMappings() {
+        return new PortMappingRules(true);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {
@@ -348,7 +353,8 @@ public final class Rulesets {
                 access,
                 FULL.unused(),
                 FULL.marks(),
-                WorkerRules.NONE);
+                WorkerRules.NONE,
+                FULL.published());
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {
@@ -367,7 +373,8 @@ public final class Rulesets {
                 AccessFilters.NONE,
                 UnusedAddresses.NONE,
                 FailClosedMarks.NONE,
-                WorkerRules.NONE);
+                WorkerRules.NONE,
+                PortMappingRules.NONE);
     }
 
     static <T> List<Set<T>> subsets(T[] all) {

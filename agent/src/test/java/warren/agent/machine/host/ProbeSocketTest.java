@@ -26,6 +26,7 @@ import warren.agent.machine.firewall.AccessFilters;
 import warren.agent.machine.firewall.FailClosedMarks;
 import warren.agent.machine.firewall.HostPorts;
 import warren.agent.machine.firewall.NftRuleset;
+import warren.agent.machine.firewall.PortMappingRules;
 import warren.agent.machine.firewall.UnusedAddresses;
 import warren.agent.machine.firewall.WorkerRules;
 import warren.agent.machine.kernel.Forwarding;
@@ -90,7 +91,8 @@ class ProbeSocketTest {
                         AccessFilters.NONE,
                         UnusedAddresses.NONE,
                         FailClosedMarks.NONE,
-                        WorkerRules.NONE);
+                        WorkerRules.NONE,
+                        PortMappingRules.NONE);
         machine.runWithInput(rules.text(Set.of()), "nft", "-f", "-").orFail();
         return socket;
     }

@@ -256,6 +256,10 @@ final class CniTest {
         Await.until(
                 "the outsider reaches the published port",
                 () -> outsider.succeeds("timeout", "2", "bash", "-c", "</dev/tcp/10.9.0.1/8080"));
+        a.machine().sh("timeout 5 bash -c '</dev/tcp/127.0.0.1/8080'");
+        // A client of `localhost` tries this address first, and must not wait for a timeout.
+        Command.Result ipv6 = a.machine().run("timeout", "5", "bash", "-c", "</dev/tcp/::1/8080");
+        assertTrue(ipv6.toString().contains("refused"), ipv6::toString);
         assertTrue(a.machine().sh("tc qdisc").contains("tbf"));
         for (ObjectNode next : chain) {
             next.set("prevResult", result);
