@@ -114,10 +114,17 @@ public record CniNetwork(
             ContainerLink link =
                     attachments.attachLink(
                             key, options.names(), options.rule(), netns, call.ifname(), ipv4);
-            return CniResult.of(call, link, List.of(ipv4, ipv6));
+            return CniResult.of(call, link, List.of(ipv4, ipv6), isOnlyAttachment(key));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());
         }
+    }
+
+    private boolean isOnlyAttachment(String key) {
+        List<Container> all = attachments.all();
+        return all.stream()
+                .filter(it -> it.name().equals(key))
+                .allMatch(own -> all.stream().filter(own::sharesNamespaceWith).count() == 1);
     }
 
     private static void requireUsable(CniCall call, String key) throws CniException {

@@ -20,7 +20,9 @@ final class CniResult {
     /// Builds the result of `ADD`, extending that of earlier plugins in the chain.
     ///
     /// @param addresses of the container, IPv4 and IPv6
-    static ObjectNode of(CniCall call, ContainerLink link, List<IpAddress> addresses) {
+    /// @param isFirst whether the container has no other attachment
+    static ObjectNode of(
+            CniCall call, ContainerLink link, List<IpAddress> addresses, boolean isFirst) {
         ObjectNode result = JsonNodeFactory.instance.objectNode().put("cniVersion", call.version());
         if (call.configuration().path("prevResult") instanceof ObjectNode before) {
             result.setAll(before.deepCopy().without("cniVersion"));
@@ -52,15 +54,24 @@ final class CniResult {
         }
         JsonNode dns = call.configuration().path("dns");
         if (dns.isObject() || !result.has("dns")) {
-            result.set("dns", dns.isObject() ? dns : ownDns());
+            IpAddress server = isFirst ? NodeNetwork.GATEWAY_IPV4 : furtherResolver(call.ifname());
+            result.set("dns", dns.isObject() ? dns : ownDns(server));
         }
         return result;
     }
 
+    /// Each attachment needs a name server of its own, because `podman network disconnect` deletes
+    /// that server from `resolv.conf` even if another network has reported it too. Names that
+    /// differ only in their last character, as Podman's do, get different addresses.
+    private static IpAddress furtherResolver(String ifname) {
+        int first = (int) NodeNetwork.FURTHER_RESOLVERS.address().low() + 1;
+        return IpAddress.v4(first + Math.floorMod(ifname.hashCode(), 254));
+    }
+
     /// Runtimes that write the container's `resolv.conf` use these settings.
-    private static ObjectNode ownDns() {
+    private static ObjectNode ownDns(IpAddress server) {
         ObjectNode dns = JsonNodeFactory.instance.objectNode();
-        dns.putArray("nameservers").add(NodeNetwork.GATEWAY_IPV4.toString());
+        dns.putArray("nameservers").add(server.toString());
         dns.putArray("search").add(Names.SEARCH_DOMAIN);
         return dns;
     }

@@ -28,6 +28,11 @@ public interface Attacher extends AutoCloseable {
             Container container, IpAddress ipv6, List<IpPrefix> network, boolean internal, int mtu)
             throws IOException;
 
+    /// Adds the routes that the container's namespace has lost with another of its links. Not for
+    /// an end that an engine moves. See [#attach] for the parameters.
+    void restoreRoutes(Container container, List<IpPrefix> network, boolean internal)
+            throws IOException;
+
     /// Deletes the pair, if there is one.
     void detach(Container container) throws IOException;
 

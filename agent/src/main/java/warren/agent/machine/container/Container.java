@@ -117,6 +117,11 @@ public record Container(
         return namespace == null;
     }
 
+    /// Whether both are attachments of one namespace. Always false under Docker.
+    public boolean sharesNamespaceWith(Container other) {
+        return namespace != null && namespace.equals(other.namespace);
+    }
+
     public boolean isCni() {
         return name.startsWith(CNI_PREFIX);
     }

@@ -562,7 +562,22 @@ public final class Containers {
                 store.containersChanged();
             }
             releaseUnattached(names);
+            detached.forEach(this::handOverRoutes);
             leases.remember(detached.stream().filter(it -> it.isDocker()).toList());
+        }
+    }
+
+    /// Gives the routes of a deleted link to the container's remaining attachments.
+    private void handOverRoutes(Container detached) {
+        for (Container heir : attached.values()) {
+            if (heir.sharesNamespaceWith(detached)) {
+                ContainerNetwork own = network.around(heir.address());
+                try {
+                    attacher.restoreRoutes(heir, own.prefixes(cluster), internal.test(own));
+                } catch (IOException e) { // its namespace is going away, or its link is down
+                    LOG.log(Level.DEBUG, "routes not restored reason={0}", e.getMessage());
+                }
+            }
         }
     }
 

@@ -142,23 +142,62 @@ public record VethAttacher(Rtnetlink host) implements Attacher {
         inside.addressAdd(
                 LocalSubnet.address(link.index(), container.address(), network.getFirst()));
         inside.addressAdd(LocalSubnet.address(link.index(), ipv6, network.getLast()));
-        List<IpPrefix> destinations = new ArrayList<>(network);
-        destinations.add(RESOLVER);
-        for (IpPrefix each : destinations) {
+        List<Route> present = routes(inside);
+        if (has(present, RESOLVER)) {
+            inside.routeReplace(byGateway(NodeNetwork.FURTHER_RESOLVERS, link, PRIORITY));
+        }
+        for (IpPrefix each : network) {
             inside.routeReplace(byGateway(each, link, PRIORITY));
         }
-        if (!hasDefaultRoute(inside)) {
+        addSharedRoutes(inside, present, link, internal);
+        inside.routeReplace(LocalSubnet.onLink(link.index(), network.getFirst()));
+    }
+
+    /// Adds the routes that only one link of a container can have. The route to the gateway follows
+    /// the default route, because the host masquerades its own connections to a published port.
+    private static void addSharedRoutes(
+            Rtnetlink inside, List<Route> present, Link link, boolean internal) throws IOException {
+        boolean takesDefault = !hasDefaultRoute(present);
+        if (takesDefault) {
             for (IpPrefix each : DEFAULT_ROUTES) {
                 inside.routeReplace(byGateway(each, link, internal ? INTERNAL_PRIORITY : PRIORITY));
             }
         }
-        inside.routeReplace(LocalSubnet.onLink(link.index(), network.getFirst()));
+        if (!has(present, RESOLVER) || (takesDefault && !internal)) {
+            inside.routeReplace(byGateway(RESOLVER, link, PRIORITY));
+        }
+    }
+
+    @Override
+    public void restoreRoutes(Container container, List<IpPrefix> network, boolean internal)
+            throws IOException {
+        try (NetworkNamespace namespace = container.openNamespace();
+                Rtnetlink inside = Rtnetlink.open(namespace)) {
+            Link link = inside.link(container.interfaceName());
+            if (link == null) {
+                return; // the next sweep attaches the container again
+            }
+            List<Route> present = routes(inside);
+            for (IpPrefix each : network) {
+                if (!has(present, each)) {
+                    inside.routeReplace(byGateway(each, link, PRIORITY));
+                }
+            }
+            inside.routeReplace(byGateway(NodeNetwork.FURTHER_RESOLVERS, link, PRIORITY));
+            addSharedRoutes(inside, present, link, internal);
+            inside.routeReplace(LocalSubnet.onLink(link.index(), network.getFirst()));
+        }
+    }
+
+    private static boolean has(List<Route> routes, IpPrefix destination) {
+        return routes.stream()
+                .anyMatch(it -> it.gateway() != null && it.destination().equals(destination));
     }
 
     /// Whether the container has a default route, IPv4 or IPv6. If so it keeps it, for both
     /// families.
-    private static boolean hasDefaultRoute(Rtnetlink inside) throws IOException {
-        return routes(inside).stream()
+    private static boolean hasDefaultRoute(List<Route> routes) {
+        return routes.stream()
                 .anyMatch(
                         it ->
                                 it.type() == Route.Type.UNICAST

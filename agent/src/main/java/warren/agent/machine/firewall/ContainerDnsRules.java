@@ -169,8 +169,9 @@ public record ContainerDnsRules(
     }
 
     private String chains(boolean rewrite) {
-        String bypass = "$query ip daddr " + servers.getFirst() + " dnat ip to " + fallback;
-        String all = servers.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+        String bypass =
+                "$query ip daddr { %s } dnat ip to %s"
+                        .formatted(elements(servers.subList(0, 1)), fallback);
         return CHAINS.replace("$servfail", rewrite ? SERVFAIL : "")
                 .replace(
                         "$guarded",
@@ -181,12 +182,24 @@ public record ContainerDnsRules(
                 .replace("$fallback", fallback == null ? "" : bypass)
                 // The port comes first, because it spares all other packets a set lookup.
                 .replace("$query", "th dport " + DNS_PORT + " meta l4proto { tcp, udp }")
-                .replace("$servers", all)
+                .replace("$servers", elements(servers))
                 .replace("$forwarder", FORWARDER.toString())
                 .replace("$resolver", RESOLVER.toString())
                 .replace("$port", Integer.toString(PORT))
                 .replace("$up", Integer.toString(UP_PORT))
                 .replace("$down", Integer.toString(DOWN_PORT));
+    }
+
+    /// The gateway stands for all addresses of the resolver. Elements of a set must not overlap.
+    private static String elements(List<IpAddress> servers) {
+        return servers.stream()
+                .filter(it -> !NodeNetwork.FURTHER_RESOLVERS.contains(it))
+                .map(
+                        it ->
+                                it.equals(NodeNetwork.GATEWAY_IPV4)
+                                        ? it + ", " + NodeNetwork.FURTHER_RESOLVERS
+                                        : it.toString())
+                .collect(Collectors.joining(", "));
     }
 
     /// Compares the first eight bytes of the question, which starts at bit 160 of a UDP packet: the

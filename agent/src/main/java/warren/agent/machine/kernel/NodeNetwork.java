@@ -101,6 +101,9 @@ public record NodeNetwork(
 
     public static final IpAddress GATEWAY_IPV6 = IpAddress.parse("fe80::1");
 
+    /// Further addresses of the resolver, inside containers that have several attachments.
+    public static final IpPrefix FURTHER_RESOLVERS = IpPrefix.parse("169.254.53.0/24");
+
     /// The gateways by which Docker's containers reach a network, IPv4 and IPv6. Every isolated
     /// network has its own, because Docker refuses a container two routes to the same gateway.
     public static List<IpAddress> gateways(ContainerNetwork network) {

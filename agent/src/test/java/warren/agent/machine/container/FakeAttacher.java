@@ -94,6 +94,9 @@ public final class FakeAttacher implements Attacher {
     }
 
     @Override
+    public void restoreRoutes(Container container, List<IpPrefix> network, boolean internal) {}
+
+    @Override
     public void detach(Container container) {
         onUnplug.run();
         if (attached.remove(container.hostInterface())) {

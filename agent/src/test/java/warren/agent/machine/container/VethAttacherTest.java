@@ -129,6 +129,25 @@ class VethAttacherTest {
     }
 
     @Test
+    void theRemainingLinkGetsTheRoutesOfADeletedLink() throws IOException {
+        try (var host = Namespaces.createUnnamed();
+                var inside = Namespaces.createUnnamed();
+                var attacher = host.run(VethAttacher::open);
+                var within = Rtnetlink.open(inside)) {
+            List<String> shared = List.of("0.0.0.0/0", "169.254.1.1/32", "169.254.53.0/24");
+            plugTwo(attacher, inside, true);
+            assertEquals("eth1", linkTo(within, "169.254.1.1/32"));
+            within.linkDelete(Objects.requireNonNull(within.link("eth1")).index());
+
+            attacher.restoreRoutes(container(inside, inside.id()), NETWORK, false);
+
+            for (String destination : shared) {
+                assertEquals("eth0", linkTo(within, destination), destination);
+            }
+        }
+    }
+
+    @Test
     void eachNetworkIsALocalSubnetWhoseTrafficUsesTheGateway() throws IOException {
         try (var host = Namespaces.createUnnamed();
                 var inside = Namespaces.createUnnamed();

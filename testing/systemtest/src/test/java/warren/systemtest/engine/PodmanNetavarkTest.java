@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Lan;
@@ -43,6 +45,7 @@ final class PodmanNetavarkTest {
         peer.container("other", "10.100.0.3");
         node.warren("cni", "enable").orFail();
         podman("network create --driver warren warren");
+        podman("network create --driver warren --subnet 10.100.203.0/24 second");
     }
 
     @AfterEach
@@ -98,6 +101,28 @@ final class PodmanNetavarkTest {
                                         "*",
                                         "10.9.0.1:8080/hostname"));
         peer.awaitPing("web", address());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"warren", "second"})
+    void namesAndEgressSurviveADisconnect(String network) {
+        run("--network=warren");
+        podman("network connect second db");
+        assertResolvesItself();
+
+        podman("network disconnect " + network + " db");
+
+        assertResolvesItself();
+        podman.exec("db", "timeout", "5", "bash", "-c", "</dev/tcp/10.9.0.2/51821").orFail();
+    }
+
+    private static void assertResolvesItself() {
+        Await.until(
+                "db resolves its name",
+                () ->
+                        podman.exec("db", "getent", "ahostsv4", "db.warren.internal")
+                                .out()
+                                .contains("10.100."));
     }
 
     @Test
