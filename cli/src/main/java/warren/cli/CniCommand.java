@@ -60,7 +60,7 @@ final class CniCommand {
             facts.add(
                     "without",
                     String.join(", ", setup.missing())
-                            + " (install containernetworking-plugins, then enable again)");
+                            + " (install containernetworking-plugins, then enable again; netavark needs neither)");
         }
         return facts;
     }

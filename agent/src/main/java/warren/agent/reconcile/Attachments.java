@@ -24,6 +24,7 @@ import warren.agent.machine.container.Containers;
 import warren.agent.machine.container.DataSet;
 import warren.agent.machine.container.EngineContents;
 import warren.agent.machine.container.Lease;
+import warren.agent.machine.container.PortMapping;
 import warren.agent.machine.container.Protection;
 import warren.agent.machine.host.Host;
 import warren.agent.machine.host.Loop;
@@ -127,7 +128,7 @@ public final class Attachments implements AddressPool, Feature {
         String name = request.name();
         ContainerNames names = ContainerNames.of(name).with(data);
         IpAddress address = reserve(name, names, netns, wanted);
-        Container container = connect(name, names, rule, netns, ifname, address);
+        Container container = connect(name, names, rule, List.of(), netns, ifname, address);
         return new Attachment(
                 name,
                 container.address().toString(),
@@ -203,17 +204,20 @@ public final class Attachments implements AddressPool, Feature {
 
     /// Creates a container's link with its reserved address. The link and the address are released
     /// if attaching fails, or once the container's namespace is gone.
+    ///
+    /// @param ports see [Containers#publish]
     public ContainerLink attachLink(
             String name,
             ContainerNames names,
             @Nullable AccessRule rule,
+            List<PortMapping> ports,
             Path netns,
             String ifname,
             IpAddress address)
             throws IOException {
         return call(
                 () -> {
-                    Container _ = connect(name, names, rule, netns, ifname, address);
+                    Container _ = connect(name, names, rule, ports, netns, ifname, address);
                     try {
                         ContainerLink link = containers.link(name);
                         if (link == null) {
@@ -533,6 +537,7 @@ public final class Attachments implements AddressPool, Feature {
             String name,
             ContainerNames names,
             @Nullable AccessRule rule,
+            List<PortMapping> ports,
             Path netns,
             String ifname,
             IpAddress address)
@@ -545,7 +550,14 @@ public final class Attachments implements AddressPool, Feature {
                         containers.release(name);
                         throw e;
                     }
-                    return containers.attach(name, names, netns, ifname, address, map.get().mtu());
+                    Container attached =
+                            containers.attach(name, names, netns, ifname, address, map.get().mtu());
+                    try {
+                        return containers.publish(attached, ports);
+                    } catch (IOException e) {
+                        containers.detach(name);
+                        throw e;
+                    }
                 });
     }
 

@@ -192,7 +192,22 @@ public final class FirewallStep {
     }
 
     private static PortMappingRules portMappings(NetworkMap map) {
-        return new PortMappingRules(map.local().containers().stream().anyMatch(Container::isCni));
+        List<Container> containers = map.local().containers();
+        List<PortMappingRules.Forward> forwards = new ArrayList<>();
+        for (Container container : containers) {
+            // The address of a disconnected container leads to another node's container.
+            if (container.ports().isEmpty() || map.local().isDisconnected(container)) {
+                continue;
+            }
+            IpAddress ipv4 = container.address();
+            for (IpAddress target :
+                    List.of(ipv4, NodeAddress.container(map.cluster().id(), ipv4))) {
+                container.ports().stream()
+                        .filter(it -> it.hasVersionOf(target))
+                        .forEach(it -> forwards.add(new PortMappingRules.Forward(it, target)));
+            }
+        }
+        return new PortMappingRules(containers.stream().anyMatch(Container::isCni), forwards);
     }
 
     private static List<NftRuleset.Forwarder> forwarders(NetworkMap map) {

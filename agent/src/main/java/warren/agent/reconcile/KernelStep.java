@@ -254,6 +254,15 @@ public final class KernelStep {
                 address,
                 NodeAddress.container(map.cluster().id(), address),
                 NodeNetwork.gateways(map.cluster().network().around(address)),
-                exposed != null && ExposedMachine.isLoopback(exposed.target()));
+                (exposed != null && ExposedMachine.isLoopback(exposed.target()))
+                        || publishesPorts(map, container));
+    }
+
+    /// Counts the container's other attachments too, because this attachment may inherit their
+    /// ports.
+    private static boolean publishesPorts(NetworkMap map, Container container) {
+        return container.isCni()
+                && map.local().containers().stream()
+                        .anyMatch(it -> !it.ports().isEmpty() && it.sharesNamespaceWith(container));
     }
 }

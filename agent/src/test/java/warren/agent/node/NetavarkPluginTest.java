@@ -114,6 +114,19 @@ class NetavarkPluginTest extends PluginTest {
     }
 
     @Test
+    void refusesAPortThatItCannotPublish() {
+        String port =
+                """
+                "port_mappings":[{"host_ip":"","host_port":65535,"container_port":80,"protocol":"tcp","range":1}]""";
+        String valid = container(NETWORK, "null").replace("\"port_mappings\":null", port);
+        fail("setup", valid.replace("\"range\":1", "\"range\":2"), "1 to 65535");
+        fail("setup", valid.replace("tcp", "tcp,quic"), "quic");
+        fail("setup", valid.replace("\"host_ip\":\"", "\"host_ip\":\"x; flush"), "cannot publish");
+        assertEquals(List.of(), containers());
+        succeed("setup", valid);
+    }
+
+    @Test
     void assignsTheRequestedAddress() {
         succeed("setup", container(NETWORK, "[\"10.100.0.9\"]"));
         assertEquals(List.of(new ContainerStatus("web", "10.100.0.9")), containers());

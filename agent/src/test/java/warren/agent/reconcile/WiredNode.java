@@ -466,7 +466,8 @@ final class WiredNode implements AutoCloseable {
                         bare.address(),
                         bare.interfaceName(),
                         AccessRule.parse("client"),
-                        false);
+                        false,
+                        List.of());
         map.update(
                 local ->
                         local.withContainers(

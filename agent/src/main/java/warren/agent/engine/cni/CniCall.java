@@ -12,13 +12,15 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import warren.agent.engine.cni.CniException.Code;
+import warren.agent.machine.container.PortMapping;
 import warren.control.MalformedJsonException;
 
 /// One call from a container runtime: the `CNI_*` variables and the network configuration.
 /// Immutable.
 ///
 /// @param configuration a JSON object
-record CniCall(Map<String, String> variables, JsonNode configuration) {
+/// @param ports those that Warren has to publish itself, because no plugin follows it
+record CniCall(Map<String, String> variables, JsonNode configuration, List<PortMapping> ports) {
     /// The supported versions of the specification, oldest first.
     static final List<String> VERSIONS = List.of("0.3.1", "0.4.0", "1.0.0", "1.1.0");
 
@@ -50,6 +52,14 @@ record CniCall(Map<String, String> variables, JsonNode configuration) {
                 case GC -> List.of("CNI_PATH");
             };
         }
+    }
+
+    CniCall(Map<String, String> variables, JsonNode configuration) {
+        this(variables, configuration, List.of());
+    }
+
+    CniCall publishing(List<PortMapping> next) {
+        return new CniCall(variables, configuration, next);
     }
 
     /// Parses the launcher's request: `NAME=VALUE` for each variable, an empty field, and the

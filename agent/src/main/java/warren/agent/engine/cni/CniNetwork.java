@@ -113,7 +113,13 @@ public record CniNetwork(
         try {
             ContainerLink link =
                     attachments.attachLink(
-                            key, options.names(), options.rule(), netns, call.ifname(), ipv4);
+                            key,
+                            options.names(),
+                            options.rule(),
+                            call.ports(),
+                            netns,
+                            call.ifname(),
+                            ipv4);
             return CniResult.of(call, link, List.of(ipv4, ipv6), isOnlyAttachment(key));
         } catch (RefusedException e) {
             throw new CniException(Code.CONTAINER, e.problem());

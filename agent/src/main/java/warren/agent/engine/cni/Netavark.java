@@ -16,6 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 import warren.agent.base.api.CniResponse;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.DataSet;
+import warren.agent.machine.container.PortMapping;
 import warren.control.text.NameList;
 import warren.control.text.UserText;
 
@@ -137,7 +138,13 @@ record Netavark(
         if (unsupported != null) {
             return error(unsupported);
         }
-        CniResponse added = call(cni, "ADD", input, netns);
+        List<PortMapping> ports;
+        try {
+            ports = PortMapping.parseAll(input.path("port_mappings"));
+        } catch (IllegalArgumentException e) {
+            return error("cannot publish a port: " + e.getMessage());
+        }
+        CniResponse added = call(it -> cni.apply(it.publishing(ports)), "ADD", input, netns);
         return added.isDone() ? new CniResponse(true, status(added.json())) : added;
     }
 

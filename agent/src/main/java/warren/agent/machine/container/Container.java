@@ -4,6 +4,7 @@ package warren.agent.machine.container;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import warren.net.IpAddress;
 ///     rules in force are a [Protection]
 /// @param rulePending whether the agent does not know its rule, as for a Docker container that it
 ///     has not inspected yet. `rule` is then [AccessRule#CLOSED]
+/// @param ports the host's ports that Warren itself forwards to this attachment
 public record Container(
         String name,
         ContainerNames names,
@@ -39,7 +41,8 @@ public record Container(
         IpAddress address,
         String interfaceName,
         @Nullable AccessRule rule,
-        boolean rulePending) {
+        boolean rulePending,
+        List<PortMapping> ports) {
     /// The default name of a container's interface.
     public static final String INTERFACE = "eth0";
 
@@ -55,6 +58,10 @@ public record Container(
     /// characters) and an interface.
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9_./:-]{0,254}";
 
+    public Container {
+        ports = List.copyOf(ports);
+    }
+
     public Container(
             String name,
             ContainerNames names,
@@ -62,7 +69,7 @@ public record Container(
             @Nullable NamespaceId namespace,
             IpAddress address,
             String interfaceName) {
-        this(name, names, netns, namespace, address, interfaceName, null, false);
+        this(name, names, netns, namespace, address, interfaceName, null, false, List.of());
     }
 
     public String title() {
@@ -187,16 +194,30 @@ public record Container(
 
     public Container withNames(ContainerNames next) {
         return new Container(
-                name, next, netns, namespace, address, interfaceName, rule, rulePending);
+                name, next, netns, namespace, address, interfaceName, rule, rulePending, ports);
     }
 
     public Container withPendingRule() {
         return new Container(
-                name, names, netns, namespace, address, interfaceName, AccessRule.CLOSED, true);
+                name,
+                names,
+                netns,
+                namespace,
+                address,
+                interfaceName,
+                AccessRule.CLOSED,
+                true,
+                ports);
     }
 
     Container withRule(@Nullable AccessRule next) {
-        return new Container(name, names, netns, namespace, address, interfaceName, next, false);
+        return new Container(
+                name, names, netns, namespace, address, interfaceName, next, false, ports);
+    }
+
+    Container withPorts(List<PortMapping> next) {
+        return new Container(
+                name, names, netns, namespace, address, interfaceName, rule, rulePending, next);
     }
 
     /// The name of the host's end of the pair. It uses a hash, because the kernel allows 15 bytes.

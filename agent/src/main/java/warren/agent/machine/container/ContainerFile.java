@@ -61,6 +61,7 @@ public final class ContainerFile {
             } else if (rule != null) {
                 tree.put("allow", rule.toString());
             }
+            container.ports().forEach(it -> tree.withArray("ports").add(it.json()));
             NamespaceId namespace = container.namespace();
             if (namespace != null) {
                 tree.put("device", namespace.device()).put("inode", namespace.inode());
@@ -166,7 +167,7 @@ public final class ContainerFile {
     }
 
     private static Container container(JsonNode tree) {
-        Container container = withoutRule(tree);
+        Container container = withoutRule(tree).withPorts(PortMapping.parseAll(tree.path("ports")));
         if (tree.path("rulePending").booleanValue(false)) {
             return container.withPendingRule();
         }

@@ -463,6 +463,25 @@ public final class Containers {
                 rules.complete(new Container(name, names, netns, namespace, address, ifname)), mtu);
     }
 
+    /// Publishes the ports of an attached container, if this attachment has the container's default
+    /// route. Replies take that route, so its network must be the one that publishes the ports.
+    ///
+    /// @return the container as it is now
+    public Container publish(Container container, List<PortMapping> ports) throws IOException {
+        if (!ports.isEmpty() && routesEgress(container)) {
+            attached.computeIfPresent(container.name(), (_, it) -> it.withPorts(ports));
+            save();
+        }
+        return Objects.requireNonNull(attached.get(container.name()));
+    }
+
+    private boolean routesEgress(Container container) throws IOException {
+        ContainerLink link = attacher.link(container);
+        return link != null
+                && !internal.test(network.around(container.address()))
+                && link.routes().stream().anyMatch(it -> it.destination().length() == 0);
+    }
+
     private Container add(Container container, int mtu) throws IOException {
         try {
             attacher.detach(container); // the rollback of an earlier attempt may have failed
@@ -567,13 +586,18 @@ public final class Containers {
         }
     }
 
-    /// Gives the routes of a deleted link to the container's remaining attachments.
+    /// Gives the routes and the published ports of a deleted link to the container's remaining
+    /// attachments.
     private void handOverRoutes(Container detached) {
         for (Container heir : attached.values()) {
             if (heir.sharesNamespaceWith(detached)) {
                 ContainerNetwork own = network.around(heir.address());
                 try {
                     attacher.restoreRoutes(heir, own.prefixes(cluster), internal.test(own));
+                    if (!detached.ports().isEmpty() && routesEgress(heir)) {
+                        attached.computeIfPresent(
+                                heir.name(), (_, it) -> it.withPorts(detached.ports()));
+                    }
                 } catch (IOException e) { // its namespace is going away, or its link is down
                     LOG.log(Level.DEBUG, "routes not restored reason={0}", e.getMessage());
                 }

@@ -21,6 +21,7 @@ public final class Netfilter implements PacketFilter {
     private final DropMonitor monitor = new DropMonitor();
     private List<String> nodeRules = List.of();
     private final InheritedFlows inherited = new InheritedFlows();
+    private final PublishedFlows published = new PublishedFlows();
     private final BypassedChains bypassed = new BypassedChains();
 
     /// The ruleset of the last [#applyRuleset].
@@ -65,6 +66,7 @@ public final class Netfilter implements PacketFilter {
             nodeRules.addAll(Iptables.dnsRules(ContainerDnsRules.PORT));
         }
         wanted.forwarders().forEach(it -> nodeRules.add(Iptables.forwarderRule(it)));
+        published.update(wanted.published());
         inherited.forget(wanted);
     }
 

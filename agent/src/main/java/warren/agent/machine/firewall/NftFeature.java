@@ -32,7 +32,7 @@ public enum NftFeature {
             "chain wr_rewrite { udp dport set 1; }"),
     FIB(
             "CONFIG_NFT_FIB_INET",
-            "VXLAN is disabled and all traffic uses WireGuard",
+            "VXLAN is disabled, and so is Podman's --publish with netavark",
             "chain wr_route { type filter hook prerouting priority 0; fib saddr . iif oif exists; }"),
     EARLY_REJECT(
             "`reject` before routing (Linux 5.9)",

@@ -339,6 +339,7 @@ public record NftRuleset(
         containers.forEach(it -> all.add("container " + it.link + " " + it.addresses));
         devices.all.forEach(it -> all.add("device " + it.address + " " + it.expires));
         forwarders.forEach(it -> all.add("exposed " + it.link + " " + it.target()));
+        published.forwards().forEach(it -> all.add("published " + it));
         if (!access.equals(AccessFilters.NONE)) {
             all.add("access " + access.digest());
         }

@@ -51,6 +51,8 @@ final class NftScript {
         EARLY_OUTPUT("filter hook output priority -300"),
         /// Before Docker's.
         OUTPUT_NAT("nat hook output priority -110"),
+        /// Like [#NEW_CONNECTION], for the connections of this host.
+        NEW_OWN_CONNECTION("nat hook output priority 100"),
         LATE_OUTPUT("filter hook output priority 1000"),
         SOURCE_NAT("nat hook postrouting priority 100"),
         /// After source NAT: masqueraded packets and replies from published ports no longer carry

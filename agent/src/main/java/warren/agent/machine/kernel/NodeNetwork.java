@@ -58,7 +58,7 @@ public record NodeNetwork(
     ///
     /// @param host the host's end of the pair
     /// @param gateways see [#gateways]
-    /// @param reachesLoopback whether it forwards to a loopback address of this host
+    /// @param reachesLoopback whether it exchanges packets with a loopback address of this host
     public record Port(
             Link host,
             IpAddress ipv4,

@@ -194,6 +194,19 @@ class NftRulesetTest {
     }
 
     @Test
+    void publishedPortsKeepTheLoopbackAddressesPrivate() {
+        assertTrue(chain("wr_from_container").startsWith("ip daddr 127.0.0.0/8 counter drop\n"));
+        assertEquals(
+                List.of(
+                        "ip daddr != 127.0.0.0/8 fib daddr type local jump wr_published",
+                        "ip6 daddr != ::1 fib daddr type local jump wr_published"),
+                chain("wr_new_connection")
+                        .lines()
+                        .filter(it -> it.contains("wr_published"))
+                        .toList());
+    }
+
+    @Test
     void aContainerWithoutAddressesIsStillFiltered() {
         assertTrue(
                 FULL.contains("wr_links { typeof iifname; elements = { \"wr01\", \"wr02\" }"),

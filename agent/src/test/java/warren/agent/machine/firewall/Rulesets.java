@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import warren.agent.machine.container.ExposedMachine;
+import warren.agent.machine.container.PortMapping;
 import warren.agent.machine.kernel.Forwarding;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -99,7 +100,17 @@ public final class Rulesets {
     }
 
     private static PortMappingRules portMappings() {
-        return new PortMappingRules(true);
+        List<PortMappingRules.Forward> forwards = new ArrayList<>();
+        for (String text : List.of("10.100.4.2", "fd22::a64:402")) {
+            IpAddress target = IpAddress.parse(text);
+            IpAddress host = IpAddress.parse(target.isV4() ? "192.0.2.1" : "2001:db8::1");
+            Stream.of(
+                            new PortMapping(PortMapping.Protocol.TCP, null, 8080, 80, 2),
+                            new PortMapping(PortMapping.Protocol.UDP, host, 5000, 5000, 100),
+                            new PortMapping(PortMapping.Protocol.SCTP, null, 9, 9, 1))
+                    .forEach(it -> forwards.add(new PortMappingRules.Forward(it, target)));
+        }
+        return new PortMappingRules(true, forwards);
     }
 
     private static UnusedAddresses.Block block(String prefix, String network) {

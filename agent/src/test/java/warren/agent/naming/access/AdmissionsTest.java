@@ -60,7 +60,8 @@ class AdmissionsTest {
                 address(number),
                 "eth0",
                 AccessRule.parse(rule),
-                false);
+                false,
+                List.of());
     }
 
     @Test

@@ -54,6 +54,7 @@ final class LocalNamesTest {
                 IpAddress.parse(address),
                 "eth0",
                 null,
-                false);
+                false,
+                List.of());
     }
 }

@@ -572,7 +572,8 @@ class ResolverTest implements Resolver.Directory {
                         plain.address(),
                         "eth0",
                         AccessRule.parse("app"),
-                        false);
+                        false,
+                        List.of());
         there.clear();
         there.addAll(List.of(open, guarded));
         var admission = new CompletableFuture<Boolean>();

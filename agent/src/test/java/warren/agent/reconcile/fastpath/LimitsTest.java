@@ -32,7 +32,8 @@ class LimitsTest {
                 IpAddress.v4(host),
                 "eth0",
                 rule,
-                false);
+                false,
+                List.of());
     }
 
     private static AccessFilters.Target target(int host, int clients) {

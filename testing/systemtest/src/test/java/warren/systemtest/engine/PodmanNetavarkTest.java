@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import warren.lab.Await;
 import warren.lab.Command;
 import warren.lab.Lan;
+import warren.lab.Machine;
 import warren.lab.Podman;
 import warren.lab.WarrenNode;
 import warren.systemtest.Dist;
@@ -27,6 +28,25 @@ import warren.systemtest.Dist;
 final class PodmanNetavarkTest {
     private static final String WEB = "10.100.0.2";
     private static final String DB = "10.100.0.4";
+
+    /// Serves HTTP on the ports 80 and 81, and returns each DNS query as its own response.
+    private static final String SERVER =
+            """
+            import select, socket
+            web = [socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True) for port in (80, 81)]
+            dns = socket.socket(type=socket.SOCK_DGRAM)
+            dns.bind(("", 53))
+            while True:
+                for ready in select.select(web + [dns], [], [])[0]:
+                    if ready is dns:
+                        query, client = dns.recvfrom(512)
+                        dns.sendto(query[:2] + bytes([0x80]) + query[3:], client)
+                        continue
+                    connection, client = ready.accept()
+                    with connection:
+                        if connection.recv(4096):
+                            connection.sendall(f"HTTP/1.0 200 OK\\r\\n\\r\\n{client[0]} {ready.getsockname()[1]}".encode())
+            """;
 
     @AutoClose private static Lan lan;
     private static WarrenNode node;
@@ -80,27 +100,77 @@ final class PodmanNetavarkTest {
         peer.awaitPing("web", DB);
     }
 
-    @Test
-    void aSecondNetworkPublishesPorts() {
-        podman.run(
-                "db",
-                List.of("--network=podman", "--network=warren", "--publish=8080:80"),
-                "busybox",
-                "httpd",
-                "-f",
-                "-h",
-                "/etc");
+    /// The server shows a client its own address, and the port that the client has reached.
+    private static void serve(String... options) {
+        podman.run("db", List.of(options), "python3", "-c", SERVER);
+    }
+
+    private static String get(Machine client, String address) {
+        return client.run("curl", "-sgm2", "--noproxy", "*", address).out();
+    }
+
+    private static void awaitReply(Machine client, String address, String end) {
+        Await.until(address + " answers with " + end, () -> get(client, address).endsWith(end));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"warren", "second", "warren,second", "podman,warren", "warren,podman"})
+    void publishesAPort(String networks) {
+        serve("--network=" + networks, "--publish=8080:80");
+        awaitReply(peer.machine(), "10.9.0.1:8080", "10.9.0.2 80");
+        for (String host : List.of("10.9.0.1", "127.0.0.1", "localhost")) {
+            assertTrue(get(node.machine(), host + ":8080").endsWith(" 80"), host);
+        }
+        if (!networks.contains("podman")) { // otherwise the bridge carries this connection
+            Command.Result hairpin = podman.exec("db", "curl", "-sm5", "10.9.0.1:8080");
+            assertTrue(hairpin.out().endsWith(" 80"), hairpin::toString);
+        }
+
+        podman("rm --force --time=0 db");
         Await.until(
-                "the port answers",
-                () ->
-                        peer.machine()
-                                .succeeds(
-                                        "curl",
-                                        "-fm2",
-                                        "--noproxy",
-                                        "*",
-                                        "10.9.0.1:8080/hostname"));
-        peer.awaitPing("web", address());
+                "the rules are gone",
+                () -> !node.machine().sh("nft list table inet warren").contains("8080"));
+    }
+
+    @Test
+    void publishesRangesAtTheirAddressesOnly() {
+        serve(
+                "--network=warren",
+                "--publish=8080-8081:80-81",
+                "--publish=10.9.0.1:80-81:80-81",
+                "--publish=127.0.0.1:9090:80");
+        awaitReply(peer.machine(), "10.9.0.1:8081", "10.9.0.2 81");
+        awaitReply(peer.machine(), "[fd09::1]:8080", "fd09::2 80");
+        awaitReply(peer.machine(), "10.9.0.1:81", "10.9.0.2 81");
+        awaitReply(node.machine(), "127.0.0.1:9090", " 80");
+        assertEquals("", get(peer.machine(), "[fd09::1]:81"));
+        assertEquals("", get(peer.machine(), "10.9.0.1:9090"));
+    }
+
+    @Test
+    void publishedPortsSurviveADisconnectAndARestartOfTheAgent() {
+        serve("--network=warren", "--publish=8080:80");
+        podman("network connect second db");
+        podman("network disconnect warren db");
+        awaitReply(peer.machine(), "10.9.0.1:8080", "10.9.0.2 80");
+        awaitReply(node.machine(), "127.0.0.1:8080", " 80");
+
+        node.stopAgent("KILL");
+        node.machine().sh("nft delete table inet warren");
+        node.startAgent();
+        awaitReply(peer.machine(), "10.9.0.1:8080", "10.9.0.2 80");
+    }
+
+    /// The client's source port is fixed, so conntrack knows its flow before each container starts.
+    @Test
+    void aUdpClientFollowsThePublishedPort() {
+        String ask = "dig +tries=1 +time=1 -b 10.9.0.2#5000 -p 5353 @10.9.0.1 example.test";
+        for (String address : List.of(DB, "10.100.0.5")) {
+            assertFalse(peer.machine().succeeds(ask.split(" ")));
+            serve("--network=warren", "--ip=" + address, "--publish=5353:53/udp");
+            Await.until(address + " replies", () -> peer.machine().succeeds(ask.split(" ")));
+            podman("rm --force --time=0 db");
+        }
     }
 
     @ParameterizedTest
