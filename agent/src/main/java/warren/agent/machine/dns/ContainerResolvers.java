@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.ContainerDnsRules;
-import warren.control.text.NameList;
+import warren.control.Diagnosis;
+import warren.control.ProblemException;
 import warren.linux.namespace.NamespaceException;
 import warren.linux.namespace.NamespaceId;
 import warren.linux.namespace.NetworkNamespace;
@@ -46,7 +48,7 @@ final class ContainerResolvers {
     /// with their number. New, changed and failing containers are always checked.
     private static final int CHECKS_PER_SWEEP = 8;
 
-    private record Failure(String container, String reason, long atNanos) {}
+    private record Failure(String container, Diagnosis cause, long atNanos) {}
 
     private final DnsListener.Shared shared;
     private final Upstream hostUpstream;
@@ -228,7 +230,11 @@ final class ContainerResolvers {
         } catch (IOException | RuntimeException e) { // one container must not stop the watcher
 
             String name = attachments.getFirst().title();
-            failures.put(id, new Failure(name, String.valueOf(e.getMessage()), System.nanoTime()));
+            Diagnosis cause =
+                    e instanceof ProblemException known
+                            ? known.problem()
+                            : Diagnosis.of(String.valueOf(e.getMessage()));
+            failures.put(id, new Failure(name, cause, System.nanoTime()));
             LOG.log(
                     previous == null ? Level.WARNING : Level.DEBUG,
                     "cannot set up DNS container={0} reason={1}",
@@ -246,20 +252,21 @@ final class ContainerResolvers {
         }
     }
 
-    List<String> problems() {
-        Map<String, TreeSet<String>> byReason = new TreeMap<>();
+    List<Diagnosis> problems() {
+        Map<Diagnosis, TreeSet<String>> byCause =
+                new TreeMap<>(Comparator.comparing(Diagnosis::line));
         for (Failure failure : failures.values()) {
-            byReason.computeIfAbsent(failure.reason, _ -> new TreeSet<>()).add(failure.container);
+            byCause.computeIfAbsent(failure.cause, _ -> new TreeSet<>()).add(failure.container);
         }
         for (Container container : overdue) {
             String reason =
                     "the agent finds no network namespace for it in "
                             + container.netns().getParent();
-            byReason.computeIfAbsent(reason, _ -> new TreeSet<>()).add(container.title());
+            byCause.computeIfAbsent(Diagnosis.of(reason), _ -> new TreeSet<>())
+                    .add(container.title());
         }
-        return byReason.entrySet().stream()
-                .map(it -> NameList.of(it.getValue(), 1) + ": " + it.getKey())
-                .map(problem -> "cannot set up DNS in container " + problem)
+        return byCause.entrySet().stream()
+                .map(it -> DnsProblems.notSetUp(it.getValue(), it.getKey()))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Container;
+import warren.control.Diagnosis;
 
 /// All of a node's DNS sockets. Thread-safe.
 public interface DnsListeners extends Closeable {
@@ -20,8 +21,8 @@ public interface DnsListeners extends Closeable {
     /// block.
     void guard(Set<String> names);
 
-    /// Why containers cannot resolve names, one sentence each.
-    List<String> problems();
+    /// Why containers cannot resolve names.
+    List<Diagnosis> problems();
 
     /// Why programs on the host cannot resolve names, one sentence each.
     List<String> hostProblems();

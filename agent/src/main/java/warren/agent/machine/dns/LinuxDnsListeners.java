@@ -19,6 +19,7 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.firewall.ContainerDnsRules;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.kernel.PortHolder;
+import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// The real sockets: in each container, on the containers' gateway and on the host's loopback.
@@ -96,7 +97,7 @@ public final class LinuxDnsListeners implements DnsListeners {
     }
 
     @Override
-    public List<String> problems() {
+    public List<Diagnosis> problems() {
         return containers.problems();
     }
 

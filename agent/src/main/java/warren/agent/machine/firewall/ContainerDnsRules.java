@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.machine.process.Tool;
+import warren.control.ProblemException;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.NftChain;
 import warren.linux.netfilter.Nftables;
@@ -67,7 +68,7 @@ public record ContainerDnsRules(
             set wr_uncertain { typeof meta nfproto; flags dynamic, timeout; timeout 5m; size 64; }
             chain wr_select {
                 type filter hook output priority -310;
-                $query ip daddr { $servers } ip saddr != $forwarder meta nfproto != @wr_down ct original zone set $port
+                $query ip daddr { $servers } ip saddr != $forwarder meta nfproto != @wr_down ct original zone set $port$unreachable
             }
             chain wr_redirect {
                 type nat hook output priority -110;
@@ -80,9 +81,7 @@ public record ContainerDnsRules(
                 update @wr_uncertain { meta nfproto }
             }
             chain wr_check_socket {
-                socket transparent 0 accept
-                jump wr_set_down
-                meta l4proto tcp drop
+                $check
             }
             chain wr_to_resolver {
                 udp dport $port goto wr_check_socket
@@ -101,6 +100,14 @@ public record ContainerDnsRules(
                 udp sport 53 ip saddr { $servers } ip daddr != $forwarder ct original zone != $port goto wr_bypassed_response
             }
             """;
+
+    private static final String CHECK_SOCKET =
+            "socket transparent 0 accept\njump wr_set_down\nmeta l4proto tcp drop";
+
+    /// Replaces [#CHECK_SOCKET] on a kernel without that match. The kernel's error about a UDP
+    /// query shows that the agent has died. Bits 240 to 255 are that query's destination port.
+    private static final String UNREACHABLE =
+            "\nicmp type destination-unreachable ip saddr $resolver @th,240,16 $port jump wr_set_down";
 
     private static final String SERVFAIL =
             "meta nfproto @wr_uncertain @th,88,8 & 0x0f == 3 @th,88,8 set 0x82 @th,48,16 set 0";
@@ -138,6 +145,10 @@ public record ContainerDnsRules(
     ///
     /// @param nftables of that namespace
     public void install(NetworkNamespace namespace, Nftables nftables) throws IOException {
+        install(Nft.SYSTEM, namespace, nftables);
+    }
+
+    void install(Nft nft, NetworkNamespace namespace, Nftables nftables) throws IOException {
         List<NftChain> present =
                 nftables.chains().stream().filter(it -> it.table().equals(TABLE)).toList();
         if (nftables.hasRules(TABLE)
@@ -147,11 +158,26 @@ public record ContainerDnsRules(
         // A deletion waits for an RCU grace period, which a starting container should not.
         String prefix = present.isEmpty() ? "" : DELETE;
         try {
-            Nft.SYSTEM.loadIn(namespace, prefix + script(true));
+            load(nft, namespace, prefix, true);
+        } catch (Tool.ExitException e) {
+            if (NftFeature.ZONES.isMissing(nft)) {
+                throw new ProblemException(RulesetProblems.zonesMissing(), e);
+            }
+            if (!NftFeature.SOCKETS.isMissing(nft)) {
+                throw e;
+            }
+            load(nft, namespace, prefix, false);
+        }
+    }
+
+    private void load(Nft nft, NetworkNamespace namespace, String prefix, boolean sockets)
+            throws IOException {
+        try {
+            nft.loadIn(namespace, prefix + script(true, sockets));
         } catch (Tool.ExitException e) {
             // Recent kernels refuse to modify packets in a namespace that a user namespace owns.
             LOG.log(Level.DEBUG, "loading DNS rules without SERVFAIL reason={0}", e.getMessage());
-            Nft.SYSTEM.loadIn(namespace, prefix + script(false));
+            nft.loadIn(namespace, prefix + script(false, sockets));
         }
     }
 
@@ -159,20 +185,23 @@ public record ContainerDnsRules(
         Nft.SYSTEM.loadIn(namespace, DELETE);
     }
 
-    String script(boolean rewrite) {
+    /// @param sockets whether the kernel has [NftFeature#SOCKETS]
+    String script(boolean rewrite, boolean sockets) {
         return "table inet %s {\n%schain %s {\n}\n}\n"
-                .formatted(TABLE, chains(rewrite), versionChain());
+                .formatted(TABLE, chains(rewrite, sockets), versionChain());
     }
 
     private String versionChain() {
-        return "wr_version_" + Integer.toHexString(chains(true).hashCode());
+        return "wr_version_" + Integer.toHexString(chains(true, true).hashCode());
     }
 
-    private String chains(boolean rewrite) {
+    private String chains(boolean rewrite, boolean sockets) {
         String bypass =
                 "$query ip daddr { %s } dnat ip to %s"
                         .formatted(elements(servers.subList(0, 1)), fallback);
         return CHAINS.replace("$servfail", rewrite ? SERVFAIL : "")
+                .replace("$check", sockets ? CHECK_SOCKET : "accept")
+                .replace("$unreachable", sockets ? "" : UNREACHABLE)
                 .replace(
                         "$guarded",
                         guarded.stream()

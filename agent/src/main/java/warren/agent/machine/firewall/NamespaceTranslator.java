@@ -101,7 +101,7 @@ public final class NamespaceTranslator implements AddressTranslator {
             boolean installs =
                     update.change() == Change.ADDRESSES || !StableRules.isInstalled(nftables);
             if (installs) {
-                rules.install(namespace);
+                rules.install(Nft.SYSTEM, namespace);
             }
             if (installs || update.change() == Change.REPLICAS) {
                 rules.setReplicas(nftables);

@@ -53,7 +53,19 @@ public enum NftFeature {
     LIMITED_SETS(
             "rate limits in nftables sets (CONFIG_NFT_LIMIT)",
             "`warren connections` and `warren events` list no refused connections",
-            RefusalRules.probe());
+            RefusalRules.probe()),
+    SOCKETS(
+            "CONFIG_NFT_SOCKET",
+            "published ports do not reach a Docker container that listens only on its host name",
+            "chain wr_socket { type filter hook input priority 0; socket transparent 0; }"),
+    ZONES(
+            "CONFIG_NF_CONNTRACK_ZONES",
+            "containers cannot resolve the names on other nodes",
+            "chain wr_zone { type filter hook output priority -310; ct original zone set 1; }"),
+    RANDOM_NUMBERS(
+            "CONFIG_NFT_NUMGEN",
+            "stable addresses do not work for services with several replicas",
+            "chain wr_random { numgen random mod 2 0; }");
 
     private final String option;
     private final String consequence;
@@ -77,6 +89,12 @@ public enum NftFeature {
 
     String consequence() {
         return consequence;
+    }
+
+    /// Explains why rules in a container were refused. The result is not cached, so installing the
+    /// module takes effect at once.
+    boolean isMissing(Nft nft) throws IOException {
+        return !accepts(nft, probe) && accepts(nft, "");
     }
 
     /// Asks the kernel which features it lacks, by dry runs that change nothing.

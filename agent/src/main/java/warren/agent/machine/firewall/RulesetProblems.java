@@ -61,6 +61,13 @@ public final class RulesetProblems {
                 .fix("use a kernel that has both options");
     }
 
+    static Diagnosis zonesMissing() {
+        return ProblemCode.DNS_FAILED
+                .of(NftFeature.ZONES.consequence())
+                .because(NftFeature.ZONES.lack())
+                .fix("use a kernel that has this option");
+    }
+
     public static Diagnosis iptablesFailed(IOException failure) {
         return ProblemCode.IPTABLES_FAILED
                 .of("cannot add Warren's rules to this host's iptables")

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import warren.agent.machine.process.Tool;
 import warren.linux.namespace.NetworkNamespace;
 import warren.linux.netfilter.Nftables;
 import warren.linux.netfilter.RandomDnat;
@@ -38,7 +39,8 @@ public record StableRules(List<Translation> translations) {
     ///
     /// Conntrack does not translate a segment that it finds invalid, such as a very late
     /// retransmission. The reset that would answer such a segment ends the whole connection, so the
-    /// segment is dropped instead. Segments that match a socket need no translation, and pass.
+    /// segment is dropped instead. Segments that match a socket need no translation, and pass. A
+    /// kernel that cannot match sockets passes all of them.
     private static final String SCRIPT =
             """
             table inet $table {
@@ -60,9 +62,7 @@ public record StableRules(List<Translation> translations) {
                     ip daddr $range jump wr_refuse
                 }
                 chain wr_no_reset {
-                    socket transparent 0 accept
-                    socket transparent 1 accept
-                    drop
+                    $withoutSocket
                 }
                 chain wr_invalid {
                     type filter hook input priority 0;
@@ -71,14 +71,24 @@ public record StableRules(List<Translation> translations) {
             }
             """;
 
+    private static final String DROP_WITHOUT_SOCKET =
+            "socket transparent 0 accept\nsocket transparent 1 accept\ndrop";
+
     /// @param translations not empty
     public StableRules {
         translations = List.copyOf(translations);
     }
 
     /// Loads all rules but those of [#setReplicas], which stay as they are.
-    void install(NetworkNamespace namespace) throws IOException {
-        Nft.SYSTEM.loadIn(namespace, script());
+    void install(Nft nft, NetworkNamespace namespace) throws IOException {
+        try {
+            nft.loadIn(namespace, script(true));
+        } catch (Tool.ExitException e) {
+            if (!NftFeature.SOCKETS.isMissing(nft)) {
+                throw e;
+            }
+            nft.loadIn(namespace, script(false));
+        }
     }
 
     /// The choice is random. With round robin, a client that alternates between two ports would
@@ -104,9 +114,12 @@ public record StableRules(List<Translation> translations) {
     }
 
     /// Declares the chains first, because `flush` fails for a chain that does not exist.
-    String script() {
+    ///
+    /// @param sockets whether the kernel has [NftFeature#SOCKETS]
+    String script(boolean sockets) {
         String table =
                 SCRIPT.replace("$table", TABLE)
+                        .replace("$withoutSocket", sockets ? DROP_WITHOUT_SOCKET : "accept")
                         .replace(
                                 "$sources",
                                 translations.stream()

@@ -44,9 +44,9 @@ record DnsCheck(DnsListeners listeners) {
     }
 
     private CheckResult checkAll(List<Container> containers, OwnMarkers markers) {
-        List<String> problems = listeners.problems();
+        List<Diagnosis> problems = listeners.problems();
         if (!problems.isEmpty()) {
-            return CheckResult.failed(ABOUT, notListening(problems.getFirst()));
+            return CheckResult.failed(ABOUT, problems.getFirst());
         }
         if (containers.isEmpty()) {
             return CheckResult.inconclusive(ABOUT, "not tested: this node has no containers");
@@ -83,14 +83,6 @@ record DnsCheck(DnsListeners listeners) {
             }
         }
         return null;
-    }
-
-    static Diagnosis notListening(String reason) {
-        return ProblemCode.DNS_FAILED
-                .of("a container cannot resolve names")
-                .because(reason)
-                .fix("if the agent's retries keep failing, restart the container")
-                .fix(ProblemCode.CHECK_LOG);
     }
 
     static Diagnosis unnamed(IpAddress address) {

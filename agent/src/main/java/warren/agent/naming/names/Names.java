@@ -393,7 +393,7 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     public List<Diagnosis> problems() {
         List<Diagnosis> all = new ArrayList<>();
         Stream.ofNullable(deviceProblem()).forEach(all::add);
-        listeners.problems().forEach(cause -> all.add(DnsCheck.notListening(cause)));
+        all.addAll(listeners.problems());
         for (Device device : publisher.local().devices().values()) {
             if (isShared(device.name(), device.address())) {
                 all.add(NameProblems.sharedWithDevice(device.name()));

@@ -392,7 +392,7 @@ class ContainerResolversTest {
                 List.of(
                         "cannot set up DNS in container web: the agent finds no network namespace for it in "
                                 + directory),
-                agent.problems());
+                agent.problems().getFirst().evidence());
         Files.delete(empty);
         Files.createSymbolicLink(empty, directory.resolve("netns"));
         Eventually.holds("the report clears", () -> agent.problems().isEmpty());
@@ -421,6 +421,8 @@ class ContainerResolversTest {
             agent.serve(List.of(container));
             assertTrue(
                     agent.problems()
+                            .getFirst()
+                            .evidence()
                             .getFirst()
                             .startsWith(
                                     "cannot set up DNS in container web: cannot listen on 127.0.0.11 port 61053"));

@@ -48,6 +48,7 @@ public final class FirewallSamples {
                 RulesetProblems.notLoaded(thrown(RulesetProblems.conntrackMissing())),
                 RulesetProblems.outdated(rejected),
                 RulesetProblems.natMissing(),
+                RulesetProblems.zonesMissing(),
                 RulesetProblems.iptablesFailed(new IOException("the program iptables is missing")));
     }
 

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.PortUnreachableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,9 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import warren.agent.machine.dns.DnsProblems;
 import warren.agent.machine.firewall.Rulesets.Use;
 import warren.agent.machine.process.Tool;
+import warren.control.ProblemException;
 import warren.linux.netfilter.NftChanges;
+import warren.linux.netfilter.Nftables;
 import warren.linux.testing.Namespaces;
 import warren.net.IpAddress;
 import warren.net.IpPrefix;
@@ -204,7 +210,10 @@ class NftTableTest {
         "type nat, MASQUERADE EARLY_REJECT",
         "fib, FIB EARLY_REJECT",
         "oif missing, EARLY_REJECT",
-        "port set, PORT_REWRITING"
+        "port set, PORT_REWRITING",
+        "socket transparent, SOCKETS",
+        "zone, ZONES",
+        "numgen, RANDOM_NUMBERS"
     })
     void aMissingFeatureDisablesOnlyItself(String syntax, String features) throws IOException {
         var expected =
@@ -220,6 +229,64 @@ class NftTableTest {
                     table.set(Rulesets.without(Use.RELAY));
                     assertEquals(Set.of(), table.missing());
                 });
+    }
+
+    @Test
+    void aContainersRulesWorkWithoutTheSocketMatch() throws IOException {
+        reject("socket transparent");
+        var nft = new Nft(directory.resolve("nft").toString());
+        IpAddress address = IpAddress.parse("10.100.0.2");
+        try (var container = Namespaces.createUnnamed();
+                Nftables nftables = container.run(Nftables::open)) {
+            container.run(() -> Tool.run("", "ip", "link", "set", "lo", "up"));
+            new StableRules(
+                            List.of(
+                                    new StableRules.Translation(
+                                            IpAddress.parse("247.0.0.1"),
+                                            address,
+                                            List.of(address))))
+                    .install(nft, container);
+            ContainerDnsRules.DOCKER.install(nft, container, nftables);
+            try (var docker = container.run(() -> resolver(ContainerDnsRules.DNS_PORT));
+                    DatagramSocket client = container.run(DatagramSocket::new)) {
+                var query = new DatagramPacket(new byte[1], 1);
+                client.connect(docker.getLocalSocketAddress());
+                client.setSoTimeout(20_000);
+                try (var agent = container.run(() -> resolver(ContainerDnsRules.PORT))) {
+                    client.send(query);
+                    agent.receive(new DatagramPacket(new byte[1], 1));
+                }
+                // The agent has died, which costs one query.
+                client.send(query);
+                assertThrows(
+                        PortUnreachableException.class,
+                        () -> client.receive(new DatagramPacket(new byte[1], 1)));
+                client.send(query);
+                docker.receive(new DatagramPacket(new byte[1], 1));
+            }
+        }
+    }
+
+    private static DatagramSocket resolver(int port) throws IOException {
+        var socket = new DatagramSocket(port, ContainerDnsRules.RESOLVER.toInetAddress());
+        socket.setSoTimeout(20_000);
+        return socket;
+    }
+
+    @Test
+    void namesTheOptionWithoutWhichContainersHaveNoDns() throws IOException {
+        reject("zone");
+        var nft = new Nft(directory.resolve("nft").toString());
+        try (var container = Namespaces.createUnnamed();
+                Nftables nftables = container.run(Nftables::open)) {
+            ProblemException refused =
+                    assertThrows(
+                            ProblemException.class,
+                            () -> ContainerDnsRules.DOCKER.install(nft, container, nftables));
+            assertEquals(
+                    RulesetProblems.zonesMissing(),
+                    DnsProblems.notSetUp(List.of("web"), refused.problem()));
+        }
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -50,10 +51,12 @@ class NftVersionsTest {
                                                 new HostFilters(false, false, Set.of()),
                                                 Map.of())
                                         .replacement());
+                        Set<String> loaded = new HashSet<>();
                         for (Set<NftFeature> missing : Rulesets.subsets(NftFeature.values())) {
-                            assertDoesNotThrow(
-                                    () -> nft.load(Rulesets.FULL.text(missing)),
-                                    "without " + missing);
+                            String text = Rulesets.FULL.text(missing);
+                            if (loaded.add(text)) {
+                                assertDoesNotThrow(() -> nft.load(text), "without " + missing);
+                            }
                         }
                         return true;
                     });
@@ -71,8 +74,8 @@ class NftVersionsTest {
                             ContainerDnsRules.forDocker(Set.of("db", "shop-database-1", "s3.test")),
                             ContainerDnsRules.forHostServers(
                                     List.of(IpAddress.parse("192.0.2.53"))))) {
-                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(true)));
-                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(false)));
+                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(true, true)));
+                assertDoesNotThrow(() -> nft.loadIn(container, rules.script(false, false)));
             }
         }
     }
@@ -91,11 +94,11 @@ class NftVersionsTest {
                                 IpAddress.parse("10.100.0.2"),
                                 replicas.subList(0, count));
                 var rules = new StableRules(List.of(translation));
-                nft.loadIn(container, rules.script());
+                nft.loadIn(container, rules.script(true));
                 try (Nftables nftables = container.run(Nftables::open)) {
                     rules.setReplicas(nftables);
                 }
-                nft.loadIn(container, rules.script());
+                nft.loadIn(container, rules.script(false));
                 String listed =
                         container.run(() -> Tool.run("", version.program(), "list", "ruleset"));
                 assertEquals(
@@ -154,8 +157,8 @@ class NftVersionsTest {
             new Nft(version.program())
                     .loadIn(
                             here,
-                            ContainerDnsRules.DOCKER.script(true)
-                                    + new StableRules(List.of(stable)).script());
+                            ContainerDnsRules.DOCKER.script(true, true)
+                                    + new StableRules(List.of(stable)).script(true));
             for (DebianNft other : DebianNft.values()) {
                 String reader = other.program();
                 String listed = here.run(() -> Tool.run("", reader, "list", "ruleset"));

@@ -14,6 +14,7 @@ import warren.agent.machine.dns.DnsHandler;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsListeners;
 import warren.agent.machine.dns.DnsQuery;
+import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
 /// Hands queries straight to the handler.
@@ -36,7 +37,7 @@ public record MemoryDns(
     }
 
     @Override
-    public List<String> problems() {
+    public List<Diagnosis> problems() {
         return List.of();
     }
 

@@ -2,6 +2,7 @@
 package warren.agent.naming.names;
 
 import java.util.List;
+import warren.agent.machine.dns.DnsProblems;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
 
@@ -17,7 +18,7 @@ public final class DnsCheckSamples {
                 NameProblems.hidden("vps", List.of("db")),
                 NameProblems.tooMany(12),
                 NameProblems.tooManyInCluster(List.of("host-b")),
-                DnsCheck.notListening("cannot set up DNS in container web: Address already in use"),
+                DnsProblems.notSetUp(List.of("web"), Diagnosis.of("Address already in use")),
                 DnsCheck.unnamed(IpAddress.parse("10.100.0.2")),
                 DnsCheck.otherServer("web", "web.warren.internal", false),
                 DnsCheck.noResponse("web", "web.warren.internal", true, "port unreachable"));
