@@ -23,7 +23,10 @@ import warren.agent.diagnostics.why.resolve.Service;
 import warren.agent.diagnostics.why.resolve.Target;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.Readiness;
+import warren.agent.machine.dns.DnsProblems;
 import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.dns.HostResolvers;
+import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.machine.kernel.NodeNetwork;
 import warren.agent.naming.names.Names;
 import warren.agent.reconcile.expose.ExposeProblems;
@@ -142,8 +145,12 @@ final class LocalSource {
     /// @param stable see [Service#stable]
     private @Nullable Diagnosis checkDns(
             Target source, Container client, String name, @Nullable String stable) {
-        List<IpAddress> servers = resolver.filesOf(source).servers();
-        if (!servers.isEmpty() && servers.stream().noneMatch(this::mayAskWarren)) {
+        ResolverFiles files = resolver.filesOf(source);
+        if (files.lacksServer()) {
+            return DnsProblems.noServer(source.name());
+        }
+        List<IpAddress> servers = files.servers();
+        if (!servers.isEmpty() && servers.stream().noneMatch(it -> mayAskWarren(client, it))) {
             return ConnectionProblems.otherResolver(source, servers.getFirst());
         }
         String failure = names.queryFailure(client, name, DnsQuery.A);
@@ -162,9 +169,20 @@ final class LocalSource {
     }
 
     /// Docker's resolver is on localhost. A server in another container may forward to Warren.
-    private boolean mayAskWarren(IpAddress server) {
+    private boolean mayAskWarren(Container client, IpAddress server) {
         return server.toInetAddress().isLoopbackAddress()
                 || server.equals(NodeNetwork.GATEWAY_IPV4)
-                || tester.map().get().owner(server) != null;
+                || NodeNetwork.FURTHER_RESOLVERS.contains(server)
+                || tester.map().get().owner(server) != null
+                || (client.isCni() && isHostResolver(server));
+    }
+
+    /// Outside Docker, the queries to the host's servers are redirected too.
+    private static boolean isHostResolver(IpAddress server) {
+        try {
+            return HostResolvers.ofContainers().contains(server);
+        } catch (IOException _) {
+            return false;
+        }
     }
 }

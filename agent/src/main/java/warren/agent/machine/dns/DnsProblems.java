@@ -24,4 +24,11 @@ public final class DnsProblems {
                 .fix("if the agent's retries keep failing, restart the container")
                 .fix(ProblemCode.CHECK_LOG);
     }
+
+    public static Diagnosis noServer(String container) {
+        return ProblemCode.DNS_FAILED
+                .of("container " + container + " cannot resolve names")
+                .because("its /etc/resolv.conf has no name server")
+                .fix("restart " + container + ", so that its engine writes that file again");
+    }
 }

@@ -14,7 +14,9 @@ import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.dns.DnsHeader;
 import warren.agent.machine.dns.DnsListeners;
+import warren.agent.machine.dns.DnsProblems;
 import warren.agent.machine.dns.DnsQuery;
+import warren.agent.machine.dns.ResolverFiles;
 import warren.cluster.node.NamedAddress;
 import warren.control.Diagnosis;
 import warren.net.IpAddress;
@@ -65,6 +67,9 @@ record DnsCheck(DnsListeners listeners) {
     private @Nullable Diagnosis check(Container container, Set<String> withheld) {
         if (container.isUnnamed()) {
             return unnamed(container.address());
+        }
+        if (ResolverFiles.ofPodman(container).lacksServer()) {
+            return DnsProblems.noServer(container.title());
         }
         String own = NamedAddress.ofTitle(container.title()) + "." + Names.DOMAIN;
         boolean hasName = ContainerNames.isDomainName(own) && withheld.isEmpty();

@@ -19,6 +19,7 @@ public final class DnsCheckSamples {
                 NameProblems.tooMany(12),
                 NameProblems.tooManyInCluster(List.of("host-b")),
                 DnsProblems.notSetUp(List.of("web"), Diagnosis.of("Address already in use")),
+                DnsProblems.noServer("web"),
                 DnsCheck.unnamed(IpAddress.parse("10.100.0.2")),
                 DnsCheck.otherServer("web", "web.warren.internal", false),
                 DnsCheck.noResponse("web", "web.warren.internal", true, "port unreachable"));

@@ -196,6 +196,34 @@ final class PodmanNetavarkTest {
     }
 
     @Test
+    void whyAndDoctorReportAResolvConfWithoutAServer() {
+        run("--network=warren");
+        peer.awaitPing("web", address());
+        Await.until("db reaches web", () -> why("web").contains("db reaches web\n"));
+
+        podman.exec("db", "sh", "-c", "echo >/etc/resolv.conf").orFail();
+
+        for (String report : List.of(why("web"), node.warren("doctor").out())) {
+            assertTrue(report.contains("has no name server"), report);
+        }
+    }
+
+    @Test
+    void whyTestsPodmansNameForTheHost() {
+        serve("--network=warren", "--publish=8080:80");
+        awaitReply(peer.machine(), "10.9.0.1:8080", " 80");
+
+        String closed = why("host.containers.internal:5432");
+        assertTrue(closed.contains("add 5432 to `serve`"), closed);
+        String published = why("host.containers.internal:8080");
+        assertTrue(published.startsWith("db reaches"), published);
+    }
+
+    private static String why(String destination) {
+        return node.warren("why", "db", destination).out();
+    }
+
+    @Test
     void aNetworkOptionSetsAnAccessRule() {
         run("--network=warren:warren.allow=web");
         peer.awaitPing("web", address());

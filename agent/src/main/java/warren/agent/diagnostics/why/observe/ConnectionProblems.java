@@ -273,7 +273,7 @@ public final class ConnectionProblems {
                 .of(source.name() + " asks a DNS server that knows no containers")
                 .because("its /etc/resolv.conf names " + server)
                 .fix(
-                        "leave that file to Docker, and set the server with `--dns`, or with `dns:` in Compose");
+                        "leave that file to the engine, and set the server with `--dns`, or with `dns:` in Compose");
     }
 
     public static Diagnosis hostResolver(String source, String name) {

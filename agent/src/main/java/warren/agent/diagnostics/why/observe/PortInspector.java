@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.diagnostics.remote.Request;
+import warren.agent.diagnostics.why.resolve.HostAddresses;
 import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.container.Ports;
@@ -46,7 +47,11 @@ public record PortInspector(
         Container container = now.container(target);
         boolean toHost =
                 target.equals(nodeAddress())
-                        || (hostAddress != null && hostAddress.equals(now.ipv4(target)));
+                        || (hostAddress != null && hostAddress.equals(now.ipv4(target)))
+                        || (container == null
+                                && source != null
+                                && now.container(source) != null
+                                && HostAddresses.isOnUnderlay(host, target));
         boolean exempt =
                 source == null
                         ? now.own().id().equals(request.node())

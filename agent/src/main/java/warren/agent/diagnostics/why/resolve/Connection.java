@@ -13,7 +13,7 @@ import warren.net.IpAddress;
 /// @param address where packets to the destination are sent
 /// @param ipv6 the destination's IPv6 address on the same network; null unless `address` is IPv4
 /// @param ports one TCP or UDP port, or [Ports#ALL] if the user has named no port
-/// @param network the name of the destination's network; null for a node address in the tunnel
+/// @param network the name of the destination's network; null for an address outside all networks
 /// @param isolation null if the two ends share a network
 public record Connection(
         Target from,

@@ -29,6 +29,12 @@ public record ConnectionPlanner(
                 .toList();
     }
 
+    /// To an address of this host outside the overlay network, which no isolation covers.
+    Connection toOwnHost(Target source, IpAddress address, Service service) {
+        return new Connection(
+                source, targets.node(null).at(address), address, null, service.ports(), null, null);
+    }
+
     /// The connections that the source cannot make, because it shares no network with the target.
     List<Connection> isolated(Target source, List<Target> found, Service service) {
         return connections(source, found, service).stream()

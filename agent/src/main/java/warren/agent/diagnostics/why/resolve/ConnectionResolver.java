@@ -4,6 +4,7 @@ package warren.agent.diagnostics.why.resolve;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.Container;
 import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.dns.ResolverFiles;
 import warren.agent.membership.map.LiveMap;
@@ -18,7 +19,7 @@ import warren.net.IpAddress;
 
 /// Decides where a name leads for one source, and explains a name that leads nowhere. Thread-safe.
 ///
-/// @param files finds the files of a container on this node, by its name
+/// @param files finds the files of a Docker container on this node, by its name
 public record ConnectionResolver(
         LiveMap map,
         Names names,
@@ -142,7 +143,15 @@ public record ConnectionResolver(
         }
         IpAddress ipv4 = map.get().ipv4(pinned);
         if (ipv4 == null || !map.get().cluster().network().prefix().contains(ipv4)) {
-            return Destinations.outside(note);
+            // Podman gives `host.containers.internal` an address of the host, which the container
+            // reaches through Warren's link. Docker's containers use a bridge for that.
+            return cniContainer(source) != null
+                            && HostAddresses.isOnUnderlay(planner.client().host(), pinned)
+                    ? new Destinations(
+                            List.of(planner.toOwnHost(source, pinned, service)),
+                            null,
+                            List.of(note))
+                    : Destinations.outside(note);
         }
         if (map.get().owner(pinned) == null) {
             return new Destinations(
@@ -158,8 +167,16 @@ public record ConnectionResolver(
     }
 
     public ResolverFiles filesOf(Target source) {
-        return source.isNode() || source.node() != null
-                ? ResolverFiles.UNKNOWN
-                : files.apply(source.name());
+        if (source.isNode() || source.node() != null) {
+            return ResolverFiles.UNKNOWN;
+        }
+        Container container = cniContainer(source);
+        return container == null ? files.apply(source.name()) : ResolverFiles.ofPodman(container);
+    }
+
+    private @Nullable Container cniContainer(Target source) {
+        IpAddress address = source.workload();
+        Container container = address == null ? null : map.get().container(address);
+        return container != null && container.isCni() ? container : null;
     }
 }
