@@ -33,6 +33,7 @@ final class DescriptionReader {
     private final SortedMap<String, String> variables = new TreeMap<>();
     private final Set<Description.Port> ports = new LinkedHashSet<>();
     private final WithheldSettings withheld = new WithheldSettings();
+    private final MisspeltPrefixes misspelt;
     private String id = "";
     private String name = "";
     private String image = "";
@@ -45,6 +46,7 @@ final class DescriptionReader {
     private DescriptionReader(JsonParser json, ShareLabel share) {
         this.json = json;
         this.isShared = share.matcher();
+        this.misspelt = new MisspeltPrefixes(share.prefixes());
     }
 
     static DescriptionState read(InputStream inspect, ShareLabel share) throws IOException {
@@ -83,6 +85,7 @@ final class DescriptionReader {
         List<String> needed = withheld.neededBy(description);
         return needed.isEmpty()
                 ? DescriptionState.read(EncodedDescription.of(description.encode()))
+                        .withMisspelt(misspelt.in(description))
                 : new DescriptionState(true, null, needed);
     }
 
@@ -110,6 +113,7 @@ final class DescriptionReader {
             return;
         }
         withheld.addLabel(label);
+        misspelt.addUnshared(label);
         // Otherwise a prefix such as `traefik.http` would publish a container that has opted out.
         if (label.equalsIgnoreCase(WithheldSettings.TRAEFIK_ENABLE)
                 && WithheldSettings.isOptOut(BoundedText.read(json))) {
@@ -124,6 +128,7 @@ final class DescriptionReader {
             size += variable.length();
         } else {
             withheld.addVariable(variable);
+            misspelt.addUnshared(variable.split("=", 2)[0]);
         }
     }
 

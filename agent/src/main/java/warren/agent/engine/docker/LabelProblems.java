@@ -164,6 +164,15 @@ final class LabelProblems {
                             "add those names or their prefix to warren.share, and recreate "
                                     + container.name());
         }
+        List<String> misspelt = container.description().misspelt();
+        if (!misspelt.isEmpty()) {
+            return ProblemCode.SHARE_EMPTY
+                    .of(subject + " shares nothing that starts with " + brief(misspelt))
+                    .because("it has a label or variable with a similar name, which is not shared")
+                    .fix(
+                            "correct the spelling and case in warren.share, and recreate "
+                                    + container.name());
+        }
         ShareLabel share = container.labels().share();
         EncodedDescription description = container.description().encoded();
         if (description != null && sharesNothing(description.decode(), share)) {

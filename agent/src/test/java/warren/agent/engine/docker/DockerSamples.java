@@ -81,6 +81,9 @@ public final class DockerSamples {
                                         true,
                                         null,
                                         List.of("Traefik.http.routers.web.middlewares"))),
+                        shared.with(
+                                DescriptionState.read(EncodedDescription.of(empty.encode()))
+                                        .withMisspelt(List.of("treafik"))),
                         shared.with(DescriptionState.read(EncodedDescription.of(empty.encode()))))
                 .flatMap(it -> LabelProblems.of(place(it), true, "host-a"))
                 .forEach(all::add);

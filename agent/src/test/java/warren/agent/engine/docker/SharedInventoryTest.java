@@ -298,6 +298,10 @@ class SharedInventoryTest {
         "warrenton, x, '', 0",
         "warren.share, true, share-empty, 1",
         "warren.share, traefik.*\\u001b, share-empty, 1",
+        "warren.share, 'treafik,A', share-empty, 1",
+        "warren.share, 'A,Traefik', share-empty, 1",
+        "warren.share, 'traefik,a', share-empty, 1",
+        "warren.share, 'traefik,prometheus,B,confirmed', '', 1",
         "warren.share, false, '', 0",
         "warren.share, ' , ', '', 0"
     })
