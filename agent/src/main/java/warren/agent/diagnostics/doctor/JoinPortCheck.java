@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import warren.agent.base.problem.CheckResult;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.diagnostics.remote.AsyncResult;
@@ -20,6 +22,7 @@ import warren.cluster.node.Member;
 import warren.control.CheckLine;
 import warren.control.Diagnosis;
 import warren.control.text.NameList;
+import warren.control.text.ShellText;
 import warren.net.IpAddress;
 
 /// Connects to another node's join port on request, and interprets other members' attempts to
@@ -43,8 +46,9 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
                         .filter(each -> !each.isLiteral() || here.reaches(each.address()))
                         .toList();
         String about = "TCP " + node.record().content().joinPort();
+        Set<HostPort> resolved = ConcurrentHashMap.newKeySet();
         List<AsyncResult<Boolean>> tried =
-                all.stream().map(each -> client.async(() -> isOpen(each, here))).toList();
+                all.stream().map(each -> client.async(() -> isOpen(each, here, resolved))).toList();
         long startNanos = host.nanoTime();
         AsyncResult.await(host, tried, () -> client.timeout(node, CONNECT_TIMEOUT));
         for (int i = 0; i < all.size(); i++) {
@@ -57,6 +61,17 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
         if (all.isEmpty()) {
             return CheckResult.inconclusive(
                     about, self + " has no route to any address of " + other);
+        }
+        List<HostPort> names =
+                all.stream().filter(it -> !it.isLiteral() && !resolved.contains(it)).toList();
+        if (!names.isEmpty()) {
+            // A lookup that is still running may only be slow.
+            return names.stream().allMatch(it -> tried.get(all.indexOf(it)).value() != null)
+                    ? CheckResult.failed(about, unresolved(self, other, names))
+                    : CheckResult.inconclusive(
+                            about,
+                            "DNS on %s has not resolved %s in time"
+                                    .formatted(self, names.getFirst().host()));
         }
         String failure = self + " cannot connect to " + other;
         if (mayBeBehindNat && !node.record().content().relays().isEmpty()) {
@@ -79,9 +94,12 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     }
 
     /// Skips this host's own addresses: a node at another site may use the same private address.
-    private boolean isOpen(HostPort at, HostNetwork here) {
+    ///
+    /// @param resolved receives `at` once its name has an address
+    private boolean isOpen(HostPort at, HostNetwork here, Set<HostPort> resolved) {
         try {
             InetAddress to = InetAddress.getByName(at.host());
+            resolved.add(at);
             if (HostNetwork.isLocal(to) || here.has(IpAddress.of(to))) {
                 return false;
             }
@@ -114,6 +132,17 @@ public record JoinPortCheck(Host host, LiveMap map, DiagnosticClient client) {
     private static CheckResult inconclusive(CheckResult failed, String self, String reason) {
         String text = "%s cannot connect to %s, %s".formatted(failed.node(), self, reason);
         return CheckResult.inconclusive(failed.about(), text).on(failed.node());
+    }
+
+    static Diagnosis unresolved(String self, String other, List<HostPort> endpoints) {
+        List<String> names = endpoints.stream().map(HostPort::host).distinct().toList();
+        return ProblemCode.ENDPOINT_UNRESOLVED
+                .of(self + " cannot resolve the endpoint of " + other)
+                .because("DNS on " + self + " gives no address for " + NameList.all(names))
+                .fix(
+                        "create the DNS record, and check it on " + self,
+                        "getent hosts " + ShellText.quote(names.getFirst()))
+                .fix("if the name is wrong, correct it with `warren endpoint` on " + other);
     }
 
     static Diagnosis blocked(String self, String other, List<HostPort> tried) {

@@ -17,6 +17,8 @@ public final class DoctorSamples {
                 Doctor.smallMtu("host-b", 1200),
                 JoinPortCheck.blocked(
                         "host-b", "host-a", List.of(HostPort.parse("203.0.113.1", 51821))),
+                JoinPortCheck.unresolved(
+                        "host-b", "host-a", List.of(HostPort.parse("a.example.com", 51821))),
                 EntryPointCheck.failed(
                                 WebSocketUrl.parse("wss://host-a.example.com"),
                                 new DialException(DialException.Kind.NOT_FOUND, "HTTP 404"),
