@@ -47,6 +47,7 @@ final class LeaveCommand {
                                 ? console.agent().call(Routes.STATUS).containers().stream()
                                 : Stream.<ContainerStatus>empty())
                         .map(ContainerStatus::name)
+                        .distinct()
                         .collect(Collectors.joining(", "));
         String devices = force ? deviceNames(console) : "";
         ForwarderWarnings.warnOfRemoval(null, console);

@@ -14,6 +14,7 @@ import warren.agent.base.store.SavedNode;
 import warren.agent.engine.cni.CniEngine;
 import warren.agent.machine.container.Attacher;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ExposedMachine;
 import warren.agent.machine.device.Device;
 import warren.agent.machine.host.AgentSocket;
 import warren.agent.machine.host.Host;
@@ -27,6 +28,7 @@ import warren.cluster.node.NodeRecord;
 import warren.control.Diagnosis;
 import warren.control.Membership;
 import warren.control.Status;
+import warren.control.text.NameList;
 
 /// A running node that belongs to a cluster: starts and stops its components, and leaves the
 /// cluster. Thread-safe.
@@ -36,6 +38,8 @@ final class JoinedNode implements AutoCloseable {
     /// How long a leaving node keeps gossiping. It announces the leave five times a second, to
     /// three other nodes each time.
     private static final long LEAVE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int NAMES_SHOWN = 10;
 
     /// Several gossip probes, each of which a reachable peer answers.
     private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -208,22 +212,33 @@ final class JoinedNode implements AutoCloseable {
                     .refusal();
         }
         List<Container> attached = components.dataPlane.attachments.all();
-        int exposed = core.map().get().local().exposed().size();
-        if (exposed > 0 && !force) {
-            throw Diagnosis.of("this node exposes " + exposed + " machine(s)")
+        List<String> exposed =
+                core.map().get().local().exposed().stream().map(ExposedMachine::name).toList();
+        if (!exposed.isEmpty() && !force) {
+            throw Diagnosis.of(
+                            "this node still exposes machines: "
+                                    + NameList.of(exposed, NAMES_SHOWN))
                     .fix("remove them with `warren expose remove NAME`")
                     .fix("delete them all and leave", "warren leave --force")
                     .refusal();
         }
         if (!attached.isEmpty() && !force) {
-            throw Diagnosis.of(attached.size() + " container(s) still use this node")
+            throw Diagnosis.of(
+                            "containers still use this node: "
+                                    + NameList.of(Container.titles(attached), NAMES_SHOWN))
                     .fix("stop them, and run `warren detach NAME` for those attached manually")
                     .fix("disconnect them and leave", "warren leave --force")
                     .refusal();
         }
-        long devices = core.map().get().local().devices().stream().filter(Device::isFirst).count();
-        if (devices > 0 && !force) {
-            throw Diagnosis.of("this node is the gateway of " + devices + " device(s)")
+        List<String> devices =
+                core.map().get().local().devices().stream()
+                        .filter(Device::isFirst)
+                        .map(Device::name)
+                        .toList();
+        if (!devices.isEmpty() && !force) {
+            throw Diagnosis.of(
+                            "this node is still the gateway of devices: "
+                                    + NameList.of(devices, NAMES_SHOWN))
                     .fix("remove them with `warren device remove NAME`")
                     .fix("delete them all and leave", "warren leave --force")
                     .refusal();

@@ -385,7 +385,7 @@ class DevicesTest {
                 "no device with that name",
                 () -> api().call(Routes.REMOVE_DEVICE, new DeviceRef("phone")));
         assertRefusedWithoutChange(
-                "gateway of 1 device", () -> gateway.leave(new LeaveRequest(false)));
+                "gateway of devices: laptop", () -> gateway.leave(new LeaveRequest(false)));
 
         api().call(Routes.REMOVE_DEVICE, new DeviceRef("LAPTOP"));
 

@@ -137,7 +137,7 @@ final class ExposedMachinesTest {
         assertRefused(
                 "node b exposes nas",
                 () -> a.daemon().call(Routes.REMOVE_EXPOSED_IF_NEEDED, new ExposedRef("nas")));
-        assertRefused("exposes 1 machine", () -> b.leave(new LeaveRequest(false)));
+        assertRefused("exposes machines: nas", () -> b.leave(new LeaveRequest(false)));
 
         b.daemon().call(Routes.REMOVE_EXPOSED, new ExposedRef("nas"));
 

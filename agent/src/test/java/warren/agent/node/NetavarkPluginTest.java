@@ -2,6 +2,7 @@
 package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -19,7 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 import warren.agent.Agent;
 import warren.agent.base.api.CniResponse;
 import warren.control.ContainerStatus;
+import warren.control.LeaveRequest;
 import warren.control.NetworkRequest;
+import warren.control.RefusedException;
 import warren.control.Routes;
 
 /// What netavark and Podman write to a plugin, and what they read. The machine is in memory.
@@ -111,6 +114,18 @@ class NetavarkPluginTest extends PluginTest {
         succeed("teardown", plain);
         succeed("setup", own);
         assertEquals("proxy:80", agent.daemon().call(Routes.RULES).getFirst().allow());
+    }
+
+    @Test
+    void leaveNamesAContainerOnTwoNetworksOnce() {
+        succeed("setup", container(NETWORK, "null"));
+        agent.host().containers().allowAnotherLink();
+        succeed("setup", container(NETWORK, "null").replace("eth0", "eth1"));
+
+        RefusedException refused =
+                assertThrows(RefusedException.class, () -> agent.leave(new LeaveRequest(false)));
+
+        assertEquals("containers still use this node: web", refused.problem().summary());
     }
 
     @Test

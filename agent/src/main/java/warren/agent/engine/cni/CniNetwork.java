@@ -46,10 +46,11 @@ public record CniNetwork(
 
     /// Refuses while there are containers that CNI attached.
     void requireUnused() throws IOException {
-        long count = attachments.all().stream().filter(Container::isCni).count();
-        if (count > 0) {
+        List<String> titles =
+                Container.titles(attachments.all().stream().filter(Container::isCni).toList());
+        if (!titles.isEmpty()) {
             throw RefusedException.of(
-                    "containers are still attached through CNI: " + count,
+                    "containers are still attached through CNI: " + NameList.of(titles, 5),
                     "stop them first; `warren status` lists them");
         }
     }

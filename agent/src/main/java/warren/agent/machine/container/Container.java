@@ -4,6 +4,7 @@ package warren.agent.machine.container;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,6 +128,14 @@ public record Container(
     /// Whether both are attachments of one namespace. Always false under Docker.
     public boolean sharesNamespaceWith(Container other) {
         return namespace != null && namespace.equals(other.namespace);
+    }
+
+    /// The names of the containers behind some attachments. A container on several networks appears
+    /// once.
+    public static List<String> titles(List<Container> attachments) {
+        Map<Path, String> byNamespace = new LinkedHashMap<>();
+        attachments.forEach(it -> byNamespace.putIfAbsent(it.netns, it.title()));
+        return List.copyOf(byNamespace.values());
     }
 
     public boolean isCni() {
