@@ -39,19 +39,26 @@ final class EvictCommand {
         int seconds = SecretProgress.seconds(arguments);
         boolean json = arguments.has(Option.JSON);
         String wanted = arguments.operand(0);
-        if (!arguments.has(YES) && !console.isTerminal()) {
+        // Fails for an unknown or ambiguous name, before the user is asked.
+        NodeRef toConfirm =
+                arguments.has(YES)
+                        ? null
+                        : console.agent().call(Routes.FIND_TO_EVICT, new NodeRequest(wanted));
+        if (toConfirm != null && !console.isTerminal()) {
             console.printError("cannot confirm without a terminal; add --yes to evict " + wanted);
             return Exit.FAILED;
         }
         ForwarderWarnings.warnOfRemoval(wanted, console);
-        if (!arguments.has(YES) && !confirmed(wanted, console)) {
+        if (toConfirm != null && !confirmed(toConfirm, console)) {
             console.printError("eviction cancelled");
             return Exit.FAILED;
         }
         // The eviction deletes what this node knows about the evicted node.
         Optional<DeviceReport> devices = console.ask(Routes.ALL_DEVICES);
         var route = arguments.has(FORCE) ? Routes.FORCE_EVICT : Routes.EVICT;
-        NodeRef evicted = console.agent().call(route, new NodeRequest(wanted));
+        NodeRef evicted =
+                console.agent()
+                        .call(route, new NodeRequest(toConfirm == null ? wanted : toConfirm.id()));
         SecretStatus status = new SecretProgress(console, json).await(seconds);
         CancellationReport cancelled = CancelledInvitations.byEviction(evicted, console);
         List<DeviceReport.Device> stranded =
@@ -125,15 +132,9 @@ final class EvictCommand {
         }
     }
 
-    private static boolean confirmed(String wanted, Console console) throws IOException {
-        List<String> found =
-                console.agent().call(Routes.PEERS).stream()
-                        .filter(it -> it.name().equals(wanted) || it.id().startsWith(wanted))
-                        .map(it -> it.name() + " (" + it.id() + ")")
-                        .toList();
-        String whom = found.size() == 1 ? found.getFirst() : wanted;
+    private static boolean confirmed(NodeRef node, Console console) throws IOException {
         SecretLockouts.warnOfNext(console);
-        console.err().print("Evict " + whom + " permanently? [y/N] ");
+        console.err().print("Evict " + node.title() + " permanently? [y/N] ");
         console.err().flush();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int c = console.in().read();

@@ -100,6 +100,13 @@ final class SecretCommandsTest {
     }
 
     @Test
+    void anUnknownNodeIsRefusedBeforeTheConfirmation() {
+        agent.answer("/v1/evict/find", 409, "{\"error\":\"no node named typo\"}");
+        assertEquals(Exit.FAILED, warren("evict", "typo"));
+        assertTrue(text(err).contains("no node named typo"), text(err));
+    }
+
+    @Test
     void aForcedEvictionUsesItsOwnRoute() {
         agent.answer("/v1/evict/force", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
         agent.answer("/v1/secret", 200, IN_PROGRESS);
@@ -139,13 +146,14 @@ final class SecretCommandsTest {
     void anEvictionNamesNodesThatCouldNotBeReached() {
         agent.answer("/v1/evict", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
         agent.answer("/v1/secret", 200, DONE);
+        agent.answer("/v1/evict/find", 200, "{\"name\":\"bad\",\"id\":\"bb\"}");
         assertEquals(1, warren("evict", "bad"), "nobody can be asked");
         assertTrue(text(err).contains("--yes"), text(err));
-        assertTrue(agent.requests().isEmpty());
+        assertEquals(1, agent.requests().size());
         assertEquals(0, warren("evict", "bad", "--yes"));
         assertTrue(text(out).startsWith("evicted bad (bb)\nnot yet notified: far;"), text(out));
-        assertTrue(agent.requests().get(0).startsWith("GET /v1/peers"));
-        assertTrue(agent.requests().get(2).contains("{\"node\":\"bad\"}"));
+        assertTrue(agent.requests().get(1).startsWith("GET /v1/peers"));
+        assertTrue(agent.requests().get(3).contains("{\"node\":\"bad\"}"));
     }
 
     @Test

@@ -113,6 +113,12 @@ public final class Routes {
             post("/v1/secret/rotate", NONE, object(SecretStatus.class), CHANGE_TIMEOUT);
     public static final Route<NodeRequest, NodeRef> EVICT =
             post("/v1/evict", object(NodeRequest.class), object(NodeRef.class), CHANGE_TIMEOUT);
+    public static final Route<NodeRequest, NodeRef> FIND_TO_EVICT =
+            post(
+                    "/v1/evict/find",
+                    object(NodeRequest.class),
+                    object(NodeRef.class),
+                    CHANGE_TIMEOUT);
     public static final Route<NodeRequest, NodeRef> FORCE_EVICT =
             post(
                     "/v1/evict/force",

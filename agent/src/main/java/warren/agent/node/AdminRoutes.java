@@ -24,6 +24,7 @@ final class AdminRoutes {
                         Routes.RECENT_CLIENTS,
                         Routes.ROTATE_SECRET,
                         Routes.EVICT,
+                        Routes.FIND_TO_EVICT,
                         Routes.FORCE_EVICT,
                         Routes.FORGET,
                         Routes.FORGET_MANY,

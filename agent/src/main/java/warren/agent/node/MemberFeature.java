@@ -34,6 +34,7 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report, 
         registry.addRoute(Routes.LAGGING_NODES, _ -> report.laggingNodes());
         registry.addRoute(Routes.ROTATE_SECRET, _ -> rotate());
         registry.addRoute(Routes.EVICT, this::evictAsMember);
+        registry.addRoute(Routes.FIND_TO_EVICT, request -> find(request).ref());
         registry.addRoute(Routes.FORCE_EVICT, this::evict);
         registry.addFindings(
                 Check.MEMBER,
@@ -73,19 +74,28 @@ record MemberFeature(NodeCore core, Reconciler reconciler, StatusReport report, 
     }
 
     private NodeRef evict(NodeRequest request) throws IOException {
+        Evictable node = find(request);
+        core.gossip().secrets().evict(node.id, node.name);
+        reconciler.passNow();
+        return node.ref();
+    }
+
+    private record Evictable(NodeId id, String name) {
+        NodeRef ref() {
+            return new NodeRef(name, id.toString());
+        }
+    }
+
+    private Evictable find(NodeRequest request) throws IOException {
         PendingPeer pending = NodeLookup.findPending(request.node(), core.gossip());
         if (pending != null) {
-            core.gossip().secrets().evict(pending.id(), pending.name());
-            return new NodeRef(pending.name(), pending.id().toString());
+            return new Evictable(pending.id(), pending.name());
         }
         NodeId dropped = NodeLookup.findDropped(request.node(), core.gossip());
         if (dropped != null) { // its name is no longer known
-            core.gossip().secrets().evict(dropped, dropped.toString());
-            return new NodeRef(dropped.toString(), dropped.toString());
+            return new Evictable(dropped, dropped.toString());
         }
         Member member = NodeLookup.findToRemove(request.node(), core.gossip());
-        core.gossip().secrets().evict(member.id(), member.record().name());
-        reconciler.passNow();
-        return new NodeRef(member.record().name(), member.id().toString());
+        return new Evictable(member.id(), member.record().name());
     }
 }

@@ -196,6 +196,7 @@ final class RouteJsonTest {
         post(a, "forget/many", "{'deadForSeconds':60}");
         post(a, "forget/if-needed", "{'nodes':['c']}");
         get(a, "forgotten");
+        post(a, "evict/find", "{'node':'d'}");
         String evicted = post(a, "evict", "{'node':'d'}").path("id").stringValue();
         post(a, "invitations/cancelled", "{'node':'%s'}", evicted);
         post(a, "evict/force", "{'node':'nobody'}");
