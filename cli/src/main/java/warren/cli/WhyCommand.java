@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.Attempt;
@@ -49,7 +50,7 @@ final class WhyCommand {
         return Exit.DONE;
     }
 
-    /// @param verbose whether to list every check
+    /// @param verbose whether to list every check, and the problem of every replica
     static void print(WhyResult why, boolean verbose, ReportText report) {
         PrintStream out = report.out();
         report.paragraph("", why.headline());
@@ -58,9 +59,11 @@ final class WhyCommand {
             out.println();
             table(why.attempts()).print(out);
         }
+        UnaryOperator<List<Diagnosis>> shortened =
+                verbose ? UnaryOperator.identity() : new ReplicaProblems(why.attempts())::merge;
         if (!why.causeList().isEmpty()) {
             out.println();
-            ExplanationText.printProblems(why.causeList(), report);
+            ExplanationText.printProblems(shortened.apply(why.causeList()), report);
         }
         List<Diagnosis> others = new ArrayList<>(why.others());
         if (verbose) {
@@ -69,7 +72,7 @@ final class WhyCommand {
         if (!others.isEmpty()) {
             out.println();
             out.println("Also found:");
-            ExplanationText.printProblems(others, report);
+            ExplanationText.printProblems(shortened.apply(others), report);
         }
         if (verbose) {
             ExplanationText.printSteps(why.steps(), why.diagnoses(), report);
