@@ -55,7 +55,7 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there, and `warren promote CONTAINER` on the node with the right data."
 
       - alert: WarrenProblem
-        expr: warren_problems{code!~"peer-agent-down|peer-unreachable", code!~"name-shared|name-withheld", code!~"addresses-low|discovery-mount|discovery-stale|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|join-running|key-rotation-overdue|migration-pending|name-hidden|outdated-process|password-readable|process-frozen|relay-port-closed|second-cluster|secret-file-valid|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label"} > 0
+        expr: warren_problems{code!~"peer-agent-down|peer-unreachable", code!~"name-shared|name-withheld", code!~"addresses-low|discovery-mount|discovery-stale|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|join-running|key-rotation-overdue|migration-pending|name-hidden|outdated-process|password-readable|process-frozen|relay-port-closed|second-cluster|secret-file-valid|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label|wg-blocked"} > 0
         for: 5m
         labels:
           severity: warning
@@ -63,7 +63,7 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $labels.code }}. Run `warren status` there for the remedy."
 
       - alert: WarrenAdvisory
-        expr: warren_problems{code=~"addresses-low|discovery-mount|discovery-stale|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|join-running|key-rotation-overdue|migration-pending|name-hidden|outdated-process|password-readable|process-frozen|relay-port-closed|second-cluster|secret-file-valid|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label", code!="addresses-low", code!="invitation-ended"} > 0
+        expr: warren_problems{code=~"addresses-low|discovery-mount|discovery-stale|duplicate-name|evicted-node-running|filter-forces-relay|firewall-forces-relay|invitation-ended|join-failed|join-running|key-rotation-overdue|migration-pending|name-hidden|outdated-process|password-readable|process-frozen|relay-port-closed|second-cluster|secret-file-valid|setting-ambiguous|share-empty|slow-path|trust-mismatch|unknown-label|wg-blocked", code!="addresses-low", code!="invitation-ended"} > 0
         for: 1h
         labels:
           severity: info

@@ -226,6 +226,7 @@ final class DataPlane implements Feature {
         LiveMap map = core.map();
         registry.addFindings(Check.AGENT, this::agentProblems);
         registry.addFindings(Check.AGENT, core.host()::outdatedProcesses);
+        registry.addFinding(Check.AGENT, core.host()::wgProblem);
         registry.addFindings(Check.MEMBER, keyOwners::problems);
         registry.addFindings(Check.ENDPOINT, publisher::problems);
         registry.addFindings(Check.FIREWALL, core.filter()::problems);

@@ -24,6 +24,7 @@ public enum ProblemCode {
     SETTING_INVALID(Impact.OTHER),
     TUNNEL_STARTING(Impact.TUNNEL),
     TUN_UNAVAILABLE(Impact.TUNNEL),
+    WG_BLOCKED(Impact.ADVISORY),
 
     // State
     STATE_DAMAGED(Impact.TUNNEL),

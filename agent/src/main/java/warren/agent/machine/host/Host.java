@@ -223,6 +223,11 @@ public interface Host extends InstantSource {
         return List.of();
     }
 
+    /// See [warren.agent.machine.tunnel.WgProfile].
+    default @Nullable Diagnosis wgProblem() {
+        return null;
+    }
+
     /// Connects to a member's join port.
     JoinConnection dial(InetAddress address, int port) throws IOException;
 

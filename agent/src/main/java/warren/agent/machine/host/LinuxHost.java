@@ -57,6 +57,7 @@ import warren.agent.machine.process.ProcessStarter;
 import warren.agent.machine.process.ServiceInstance;
 import warren.agent.machine.tunnel.Launcher;
 import warren.agent.machine.tunnel.Tunnel;
+import warren.agent.machine.tunnel.WgProfile;
 import warren.control.Diagnosis;
 import warren.linux.conntrack.TrackedFlow;
 import warren.linux.namespace.NetworkNamespace;
@@ -317,6 +318,11 @@ public final class LinuxHost implements Host {
         Stream.ofNullable(tunnel().replacementProblem()).forEach(problems::add);
         services.values().forEach(it -> Stream.ofNullable(it.problem()).forEach(problems::add));
         return problems;
+    }
+
+    @Override
+    public @Nullable Diagnosis wgProblem() {
+        return new WgProfile(Path.of("/")).problem();
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class TunnelSamples {
         return List.of(
                 InterfaceWriter.portTaken("wireguard-go (PID 812)", 51820),
                 TunnelLink.nameTaken("wg0"),
+                WgProfile.blocked(),
                 KeyOwners.disputeFinding(c, null),
                 KeyOwners.disputeFinding(c, b),
                 KeyOwners.unresolved(List.of(b, c)));
