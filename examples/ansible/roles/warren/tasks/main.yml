@@ -6,6 +6,23 @@
       Otherwise a hacked worker could have itself invited as an admin.
     quiet: true
 
+# Ansible does not recognise the password prompt of sudo-rs, which is Ubuntu's `sudo` since 25.10.
+- name: Look for the original sudo
+  ansible.builtin.stat:
+    path: /usr/bin/sudo.ws
+    get_checksum: false
+  vars:
+    ansible_become: false
+  register: warren_sudo
+
+- name: Use the original sudo unless another program is configured
+  ansible.builtin.set_fact:
+    ansible_sudo_exe: sudo.ws
+  when:
+    - warren_sudo.stat.exists
+    - ansible_become_exe is undefined and ansible_sudo_exe is undefined
+    - not lookup('ansible.builtin.config', 'DEFAULT_BECOME_EXE')
+
 - name: Look for Warren
   ansible.builtin.stat:
     path: /usr/bin/warren

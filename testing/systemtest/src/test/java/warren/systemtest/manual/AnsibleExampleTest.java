@@ -34,7 +34,8 @@ import warren.systemtest.Manual;
 /// Runs `examples/ansible` with the real `ansible-playbook`, agents and Docker daemons.
 ///
 /// Lab machines have neither SSH nor systemd nor a package database. So Ansible runs its modules
-/// through `nsenter`, and small scripts stand in for `systemctl` and for the release's installer.
+/// through `nsenter`, and small scripts stand in for `systemctl`, `sudo` and the release's
+/// installer.
 @Tag("root")
 @Tag("long")
 @Tag("docker")
@@ -91,25 +92,32 @@ final class AnsibleExampleTest {
             dockers.add(new Docker(machine));
             dockers.getLast().start();
 
-            Path python = directory.resolve(name + "-python");
             String enter =
                     machine.on("/usr/bin/python3").stream()
                             .map(word -> "'" + word + "'")
                             .collect(Collectors.joining(" "));
-            Files.writeString(python, "#!/bin/sh\nexec " + enter + " \"$@\"\n");
-            Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwx------"));
+            Path python = writeProgram(name + "-python", "exec " + enter + " \"$@\"");
             Files.writeString(
                     directory.resolve("host_vars/" + name + ".yml"),
                     """
                     ansible_connection: local
-                    ansible_become: false
+                    ansible_become: %3$s
                     ansible_python_interpreter: %s
                     ansible_remote_tmp: %2$s/remote
                     warren_release_url: file://%2$s
                     warren_settings: tunnel = userspace
                     """
-                            .formatted(python, directory));
+                            .formatted(python, directory, name.equals("host-a")));
         }
+        // The first host has Ubuntu's two programs, of which Ansible can use only the second.
+        nodes.get("host-a").machine().sh("touch /usr/bin/sudo.ws");
+        writeProgram("sudo", "exit 1");
+        writeProgram("sudo.ws", "while [ \"$1\" != /bin/sh ]; do shift; done; exec \"$@\"");
+    }
+
+    private Path writeProgram(String name, String script) throws IOException {
+        Path file = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + script + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
     private Command.Result playbook(String... options) {
@@ -119,6 +127,8 @@ final class AnsibleExampleTest {
                                 "env",
                                 "LC_ALL=C.UTF-8",
                                 "HOME=" + directory,
+                                "PATH=" + directory + ":" + System.getenv("PATH"),
+                                "ANSIBLE_BECOME_ALLOW_SAME_USER=true",
                                 "ANSIBLE_CONFIG=" + config));
         line.addAll(
                 List.of(
