@@ -116,7 +116,8 @@ final class RecordLimitsTest {
                         "connection-tests",
                         "name-claims",
                         "network-rules",
-                        "workers"),
+                        "workers",
+                        "traffic"),
                 peer.capabilities());
         assertEquals(List.of(new VersionCount(peer.version(), 1)), a.status().peerVersions());
 

@@ -24,7 +24,8 @@ import warren.linux.testing.Namespaces;
 /// The table has counting chains exactly where the host has a firewall.
 @Tag("root")
 class HostFiltersTest {
-    private static final int PORT = Rulesets.FULL.ports().tunnel();
+    private static final NftRuleset RULES = Rulesets.withoutPublishedPorts();
+    private static final int PORT = RULES.ports().tunnel();
 
     @TempDir Path directory;
 
@@ -53,9 +54,9 @@ class HostFiltersTest {
                 filter -> {
                     sh(command);
                     assertTrue(!filter.isRulesetLoaded() || filter.pollChanges(), "a pass is due");
-                    filter.applyRuleset(Rulesets.FULL);
+                    filter.applyRuleset(RULES);
                     filter.open(List.of()); // inserts a jump, and so causes another pass
-                    filter.applyRuleset(Rulesets.FULL);
+                    filter.applyRuleset(RULES);
                     sendTunnelPackets();
 
                     assertChains(input, output);
@@ -71,12 +72,12 @@ class HostFiltersTest {
                 filter -> {
                     sh("iptables-nft -P FORWARD DROP; iptables-nft -t nat -A OUTPUT -j RETURN");
                     sh("iptables-nft -P INPUT DROP; iptables-nft -P OUTPUT DROP");
-                    filter.applyRuleset(Rulesets.FULL);
+                    filter.applyRuleset(RULES);
                     filter.open(List.of());
                     assertChains(2, 2);
 
                     sh("iptables-nft -P INPUT ACCEPT; iptables-nft -P OUTPUT ACCEPT");
-                    filter.applyRuleset(Rulesets.FULL);
+                    filter.applyRuleset(RULES);
                     sendTunnelPackets();
 
                     assertChains(1, 1);
@@ -89,7 +90,7 @@ class HostFiltersTest {
         withoutFirewall(
                 filter -> {
                     sh("iptables-nft -t nat -A INPUT -j SNAT --to-source 192.0.2.9");
-                    filter.applyRuleset(Rulesets.FULL);
+                    filter.applyRuleset(RULES);
 
                     assertChains(2, 1);
                 });
@@ -118,7 +119,7 @@ class HostFiltersTest {
             here.run(
                     () -> {
                         sh("ip link set lo up");
-                        filter.applyRuleset(Rulesets.FULL);
+                        filter.applyRuleset(RULES);
                         filter.open(List.of());
                         assertFalse(filter.pollChanges());
                         assertChains(1, 1);

@@ -349,6 +349,19 @@ public final class Rulesets {
 
     private static NftRuleset fullWith(
             String tunnel, List<NftRuleset.SourceFilter> containers, AccessFilters access) {
+        return fullWith(tunnel, containers, access, FULL.published());
+    }
+
+    /// Published ports need an output chain, whatever the host's filters are.
+    static NftRuleset withoutPublishedPorts() {
+        return fullWith(FULL.tunnel(), FULL.containers(), FULL.access(), PortMappingRules.NONE);
+    }
+
+    private static NftRuleset fullWith(
+            String tunnel,
+            List<NftRuleset.SourceFilter> containers,
+            AccessFilters access,
+            PortMappingRules published) {
         return new NftRuleset(
                 tunnel,
                 FULL.overlay(),
@@ -365,7 +378,7 @@ public final class Rulesets {
                 FULL.unused(),
                 FULL.marks(),
                 WorkerRules.NONE,
-                FULL.published());
+                published);
     }
 
     static NftRuleset withSenders(List<NftRuleset.VxlanSender> senders) {

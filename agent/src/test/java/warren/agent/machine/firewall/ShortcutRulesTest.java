@@ -142,10 +142,16 @@ class ShortcutRulesTest {
                 .toList();
     }
 
-    /// Masquerading would hide leaks from the last chain, and the dynamic set lists timers.
+    /// Masquerading would hide leaks from the last chain, and the dynamic sets list timers.
     private String ruleset(HostFilters host) {
         return Rulesets.withTunnel(tunnel)
-                .content(Set.of(NftFeature.MASQUERADE, NftFeature.DYNAMIC_SETS), host, Map.of())
+                .content(
+                        Set.of(
+                                NftFeature.MASQUERADE,
+                                NftFeature.DYNAMIC_SETS,
+                                NftFeature.LIMITED_SETS),
+                        host,
+                        Map.of())
                 .replacement()
                 .replace("udp dport set", "counter udp dport set");
     }
