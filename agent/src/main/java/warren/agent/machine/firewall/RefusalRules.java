@@ -21,6 +21,7 @@ public final class RefusalRules {
     /// The time is that for which conntrack keeps a closed TCP connection.
     private static final String EXPIRY = "flags dynamic, timeout; timeout 2m; size 4096";
 
+    private static final String LIMIT = "limit rate 30/minute burst 64 packets";
     private static final String CHAIN = "wr_record_refusal";
     private static final String REFUSALS = "wr_refusals";
     private static final String SENDERS = "wr_refusal_senders";
@@ -67,18 +68,20 @@ public final class RefusalRules {
                 .formatted(version, EXPIRY);
     }
 
+    /// Without the limit here, nft 0.9.8 crashes when it loads a saved ruleset that has elements.
     private static String sendersType(String family) {
-        return "typeof " + family + " saddr; " + EXPIRY;
+        return "typeof " + family + " saddr; " + EXPIRY + "; " + LIMIT;
     }
 
-    /// The first rule refreshes a known element, whatever the sender's rate.
+    /// A known element costs its sender nothing, but is not renewed. A sender therefore never has
+    /// more elements than the [#LIMIT] admits in two minutes.
     private static String update(String family, int version) {
         String key = "%1$s saddr . %1$s daddr . meta l4proto . th dport".formatted(family);
         return """
-        %1$s @%2$s update @%2$s { %1$s } return
-        update @%3$s { %4$s saddr limit rate 30/minute burst 64 packets } update @%2$s { %1$s }
+        %1$s @%2$s return
+        update @%3$s { %4$s saddr %5$s } update @%2$s { %1$s }
         """
-                .formatted(key, REFUSALS + version, SENDERS + version, family);
+                .formatted(key, REFUSALS + version, SENDERS + version, family, LIMIT);
     }
 
     /// The refusals of the last two minutes, with the addresses that the packets had. Loading the

@@ -63,6 +63,23 @@ class NftVersionsTest {
         }
     }
 
+    /// An administrator may save the ruleset while the sets of refusals have elements.
+    @ParameterizedTest
+    @EnumSource
+    void restoresARulesetThatHasRefusals(DebianNft version) {
+        try (Machine node = new Machine("node")) {
+            node.runWithInput(Rulesets.FULL.text(Set.of()), version.program(), "-f", "-").orFail();
+            node.sh(
+                    "ip link set lo up; %s 'insert rule inet warren wr_prerouting %s'"
+                            .formatted(version.program(), RefusalRules.RECORD));
+            node.run("bash", "-c", "echo >/dev/udp/127.0.0.1/9");
+            String saved = node.run(version.program(), "list", "ruleset").orFail().out();
+            assertTrue(saved.contains("127.0.0.1 . 127.0.0.1 . udp . 9"), saved);
+
+            node.runWithInput("flush ruleset\n" + saved, version.program(), "-f", "-").orFail();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void loadsTheContainerDnsRules(DebianNft version) throws IOException {
