@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +16,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
+import warren.agent.membership.member.NameReplica;
+import warren.cluster.node.NamedAddress;
+import warren.cluster.node.NodeId;
 import warren.control.AccessRequest;
 import warren.control.DeviceRef;
 import warren.control.Event;
 import warren.control.EventReport;
 import warren.control.LeaveRequest;
+import warren.control.Message;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Route;
@@ -260,5 +266,40 @@ final class EventsTest extends TrafficFixture {
                         "-: node b expired or was forgotten",
                         "-: node b returned"),
                 next(admin));
+    }
+
+    @Test
+    void theHistoryIsSavedWhileTheAgentRuns() throws IOException {
+        addDevice(second, "laptop");
+        hosts.pass(5);
+
+        assertEquals(
+                report(admin),
+                Message.read(
+                        EventReport.class, Files.readAllBytes(admin.agent.file(NodeFiles.EVENTS))));
+    }
+
+    @Test
+    void aDeviceThatIsMissingForAMomentIsNoChange() throws IOException {
+        addDevice(second, "laptop");
+        skip();
+        NameReplica names = second.agent.components().gossip.names();
+        NodeId id = second.agent.saved().own().id();
+        List<NamedAddress> all = admin.agent.components().gossip.names().all().get(id);
+
+        names.publish(List.of());
+        assertTrue(
+                admin.agent
+                        .host()
+                        .await(() -> !all.equals(seenBy(admin, id)), 1_000_000, 1_000_000_000L));
+        assertEquals(List.of(), next(admin));
+        names.publish(all);
+        hosts.pass(10);
+
+        assertEquals(List.of(), next(admin));
+    }
+
+    private static List<NamedAddress> seenBy(DockerHost host, NodeId node) {
+        return assertDoesNotThrow(() -> host.agent.components()).gossip.names().all().get(node);
     }
 }

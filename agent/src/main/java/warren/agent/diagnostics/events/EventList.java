@@ -11,17 +11,22 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import warren.control.Event;
 import warren.control.EventReport;
 
 /// A bounded list of events, in which a flood displaces only its own kind. Not thread-safe.
 ///
-/// A full list first drops the events that are older than [#MAX_AGE]. It then drops an event of the
-/// node that has the most events of the most frequent topic. That is the event in the middle, so
-/// that a flood erases neither what the same node did before it, nor its own end.
+/// A full list first drops the events that are older than [#MAX_AGE]. Otherwise it picks the topic
+/// with the most events, and in that topic the source with the most events. The source is the node
+/// that has caused an event or, if that is unknown, the node or rule that the event is about. The
+/// list drops the middle one of those events, so the start and the end of a flood both stay.
 final class EventList {
     static final int CAPACITY = 2000;
     static final Duration MAX_AGE = Duration.ofDays(90);
+
+    /// A source with more events than this is noisy.
+    private static final int FEW = 8;
 
     private enum Topic {
         MEMBERS,
@@ -37,8 +42,7 @@ final class EventList {
 
     private record Entry(long number, Instant time, Event event) {}
 
-    /// By the ID of the node that has caused the events, which is empty if that node is unknown.
-    /// The nodes are in the order of their first events.
+    /// By their source. The sources are in the order of their first events.
     private final Map<Topic, Map<String, List<Entry>>> entries = new EnumMap<>(Topic.class);
 
     private long added;
@@ -53,7 +57,11 @@ final class EventList {
     void add(Event event) {
         var entry = new Entry(added++, Instant.parse(event.time()), event);
         Topic topic = topic(event.kind());
-        String source = event.by() == null ? "" : event.by().id();
+        String source =
+                event.by() != null
+                        ? event.by().id()
+                        : Objects.requireNonNullElse(
+                                event.nodeId(), event.network() + "/" + event.name());
         entries.computeIfAbsent(topic, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(source, _ -> new ArrayList<>())
                 .add(entry);
@@ -79,14 +87,16 @@ final class EventList {
         if (oldest.getFirst().time.isBefore(expiry)) {
             oldest.removeFirst();
         } else {
-            List<Entry> longest = List.of();
-            // Of equal lists the newest loses, because an admin can make up any number of nodes.
-            for (List<Entry> each :
-                    Collections.max(entries.values(), Comparator.comparingInt(EventList::size))
-                            .values()) {
-                longest = each.size() >= longest.size() ? each : longest;
-            }
-            longest.remove(longest.size() / 2);
+            List<List<Entry>> sources =
+                    List.copyOf(
+                            Collections.max(
+                                            entries.values(),
+                                            Comparator.comparingInt(EventList::size))
+                                    .values());
+            List<Entry> longest = Collections.max(sources, Comparator.comparingInt(List::size));
+            // Without a noisy source, the flood has many sources, such as ephemeral nodes.
+            List<Entry> chosen = longest.size() > FEW ? longest : sources.get(sources.size() / 2);
+            chosen.remove(chosen.size() / 2);
         }
         entries.values().forEach(it -> it.values().removeIf(List::isEmpty));
         dropped++;

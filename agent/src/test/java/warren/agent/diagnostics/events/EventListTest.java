@@ -2,6 +2,7 @@
 package warren.agent.diagnostics.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -99,5 +100,16 @@ final class EventListTest {
         assertEquals(
                 IntStream.range(0, EventList.CAPACITY).mapToObj(it -> "rule" + it).toList(),
                 list.events().stream().map(Event::name).toList());
+    }
+
+    @Test
+    void aNoisyNodeDoesNotDisplaceAJoinWhoseCauseIsUnknown() {
+        var noisy = new NodeRef("vps", "0a");
+        Event join = Event.of(START, Event.Kind.NODE_JOINED, new NodeRef("intruder", "0b"));
+        for (int i = 0; i < 5000; i++) {
+            list.add(i == 1000 ? join : Event.of(START, Event.Kind.NODE_RETURNED, noisy));
+        }
+
+        assertTrue(list.events().contains(join));
     }
 }
