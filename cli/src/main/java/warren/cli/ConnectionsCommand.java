@@ -19,7 +19,7 @@ import warren.control.text.NameList;
 
 /// `warren connections`: who has recently talked to whom, on all nodes.
 final class ConnectionsCommand {
-    /// Conntrack keeps a TCP connection for only 10 s after a reset, and no other entry for less.
+    /// Conntrack keeps a TCP connection for only 10 s after a reset.
     static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(4);
 
     private static final Option WATCH = Option.flag("--watch", "keep collecting until interrupted");

@@ -36,10 +36,16 @@ final class SuggestCommand {
                         () -> {
                             int _ = rules.print(console);
                         })) {
-            for (Duration left = remaining(period, startNanos);
-                    left.isPositive();
-                    left = remaining(period, startNanos)) {
-                Console.pause(Collections.min(List.of(left, ConnectionsCommand.SAMPLE_INTERVAL)));
+            long sampleNanos = startNanos;
+            while (remaining(period, startNanos).isPositive()) {
+                // The time that the agent takes counts as part of the interval.
+                Console.pause(
+                        Collections.min(
+                                List.of(
+                                        remaining(period, startNanos),
+                                        remaining(
+                                                ConnectionsCommand.SAMPLE_INTERVAL, sampleNanos))));
+                sampleNanos = System.nanoTime();
                 try {
                     rules.add(console.agent().call(Routes.RECENT_CLIENTS, request));
                 } catch (IOException _) { // the agent or the server may be restarting

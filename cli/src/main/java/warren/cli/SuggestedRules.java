@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
 import warren.control.Diagnosis;
 import warren.control.MissingNode;
+import warren.control.text.NameList;
+import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 
 /// Collects the clients that `warren access suggest` sees, and writes the commands that admit them.
@@ -21,10 +24,13 @@ import warren.control.text.ShellText;
 final class SuggestedRules {
     private static final String DEFAULT = "*";
 
+    private static final int NAMES_SHOWN = 10;
+
     private record Subject(String network, String name) {}
 
     private static final class Seen {
         final Set<ClientReport.Entry> entries = new HashSet<>();
+        final Set<String> alsoAdmitted = new TreeSet<>();
         final CollectedConnections unnamed = new CollectedConnections();
         final CollectedConnections refused = new CollectedConnections();
     }
@@ -49,6 +55,7 @@ final class SuggestedRules {
                     servers.computeIfAbsent(
                             new Subject(server.network(), server.name()), _ -> new Seen());
             seen.entries.addAll(server.entries());
+            seen.alsoAdmitted.addAll(server.alsoAdmitted());
             seen.unnamed.add(server.unnamed());
             seen.refused.add(server.refused());
         }
@@ -77,6 +84,18 @@ final class SuggestedRules {
             console.printError(
                     problem.fix("check those nodes, and try again", "warren status").refusal());
             return Exit.FAILED;
+        }
+        for (var server : servers.entrySet()) {
+            if (!RuleText.fitsNetwork(rule(server.getValue().entries))) {
+                String name = server.getKey().name;
+                console.printError(
+                        Diagnosis.of(name + " has too many clients and ports for one rule")
+                                .fix(
+                                        "list them, and write a rule with ranges of ports or a common alias",
+                                        "warren connections " + ShellText.quote(name))
+                                .refusal());
+                return Exit.FAILED;
+            }
         }
         // If a server's rule is refused, the rule for `*` must not close that server.
         console.out()
@@ -113,9 +132,15 @@ final class SuggestedRules {
                                 + name
                                 + ", so its rule admits nothing");
             }
+            if (!seen.alsoAdmitted.isEmpty()) {
+                warnings.add(
+                        "the rule for %s may also admit other containers that have a client's name: %s"
+                                .formatted(name, NameList.of(seen.alsoAdmitted, NAMES_SHOWN)));
+            }
             for (ConnectionSummary each : seen.unnamed.list()) {
                 warnings.add(whyNotAdmitted(each, name.equals(DEFAULT)));
-                cutsOff |= each.port() != 0;
+                cutsOff |=
+                        each.port() != 0 && each.client().kind() != ConnectionSummary.Kind.UNKNOWN;
             }
             seen.refused
                     .list()
@@ -138,6 +163,10 @@ final class SuggestedRules {
         String client = ConnectionsCommand.title(seen.client());
         if (isServerUnnamed) {
             return "%s has connected to %s, which has no name that a rule can use. If that is on a worker, list its name in the worker's invitation"
+                    .formatted(client, destination(seen));
+        }
+        if (seen.client().kind() == ConnectionSummary.Kind.UNKNOWN) {
+            return "%s has connected to %s, but is gone, and its name is unknown. If it was a job that runs again, add its name"
                     .formatted(client, destination(seen));
         }
         if (seen.port() == 0) {

@@ -13,13 +13,18 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.machine.configcheck.ConfigCheck;
 import warren.control.AgentClient;
 import warren.control.BuildInfo;
 import warren.control.ClusterContainer;
+import warren.control.ConnectionReport;
+import warren.control.ConnectionSummary;
 import warren.control.ContainerStatus;
+import warren.control.Event;
+import warren.control.EventReport;
 import warren.control.FastPathStatus;
 import warren.control.Message;
 import warren.control.NodeRef;
@@ -49,7 +54,14 @@ final class Training {
                     ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
                 server.bind(UnixDomainSocketAddress.of(socket));
                 Thread.ofPlatform().daemon().start(() -> answer(server));
-                for (String command : List.of("status", "peers", "containers", "token")) {
+                for (String command :
+                        List.of(
+                                "status",
+                                "peers",
+                                "containers",
+                                "connections",
+                                "events",
+                                "token")) {
                     run(socket, command);
                     run(socket, command, "--json");
                 }
@@ -96,6 +108,18 @@ final class Training {
                 switch (request.split(" ", 3)[1]) {
                     case "/v1/peers" -> Message.jsonText(List.of(peer()));
                     case "/v1/containers" -> Message.jsonText(List.of(container()));
+                    case "/v1/connections" ->
+                            new ConnectionReport(List.of(connection()), List.of()).jsonText();
+                    case "/v1/events" ->
+                            new EventReport(
+                                            null,
+                                            0,
+                                            List.of(
+                                                    Event.of(
+                                                            Instant.EPOCH,
+                                                            Event.Kind.NODE_JOINED,
+                                                            "b")))
+                                    .jsonText();
                     case "/v1/rules", "/v1/shared" -> "[]";
                     case "/v1/version" -> new BuildInfo("0.0.0", "0123456789ab").jsonText();
                     case "/v1/fast-path" ->
@@ -138,6 +162,13 @@ final class Training {
                 List.of(),
                 null,
                 List.of(ProblemCode.NODE_FAILED.of("none", "none")));
+    }
+
+    private static ConnectionSummary connection() {
+        var end =
+                new ConnectionSummary.End(
+                        "c", ConnectionSummary.Kind.CONTAINER, "10.100.0.2", List.of("a"));
+        return new ConnectionSummary(end, end, "warren", "tcp", 80, false, 1, 1L << 20);
     }
 
     private static PeerStatus peer() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.machine.container.AccessRule;
+import warren.cluster.network.NetworkEntry;
 import warren.control.ClientReport;
 import warren.control.ConnectionReport;
 import warren.control.ConnectionSummary;
@@ -25,6 +26,7 @@ import warren.control.Event;
 import warren.control.EventReport;
 import warren.control.MissingNode;
 import warren.control.NodeRef;
+import warren.control.text.RuleText;
 
 /// `warren connections`, `warren access suggest` and `warren events`.
 final class TrafficCommandsTest extends FakeAgentFixture {
@@ -50,6 +52,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 name,
                 "backend",
                 Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
+                List.of(),
                 unnamed,
                 List.of());
     }
@@ -262,5 +265,37 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         This node has recorded what it saw since 2020-01-01 11:00:00. Times are in the zone Europe/Berlin.
         """,
                 out.toString(UTF_8));
+    }
+
+    @Test
+    void aRuleThatIsTooLongIsNotPrinted() {
+        String[] entries =
+                IntStream.rangeClosed(1, 65)
+                        .mapToObj(it -> "a:" + 2 * it + "/tcp")
+                        .toArray(String[]::new);
+
+        assertEquals(
+                Exit.FAILED,
+                print(new ClientReport(List.of(server("db", List.of(), entries)), List.of())));
+        assertEquals("", out.toString(UTF_8));
+        assertEquals(NetworkEntry.Rule.MAX_LENGTH, RuleText.MAX_NETWORK_LENGTH);
+    }
+
+    @Test
+    void namesakesAndAClientThatIsGoneAreWarnings() {
+        var gone = summary("10.100.0.9", ConnectionSummary.Kind.UNKNOWN, 5432, 1, null);
+        var db =
+                new ClientReport.Server(
+                        "db",
+                        "backend",
+                        List.of(entry("proxy:80/tcp")),
+                        List.of("proxy.blog"),
+                        List.of(gone),
+                        List.of());
+
+        assertEquals(Exit.DONE, print(new ClientReport(List.of(db), List.of())));
+        assertTrue(
+                err.toString(UTF_8).matches("(?s).*may also admit .* proxy.blog\\n.* is gone.*"),
+                () -> err.toString(UTF_8));
     }
 }

@@ -10,12 +10,15 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     /// What a rule for one name on one network would have to admit.
     ///
     /// @param name `*` stands for the servers whose name is unknown
+    /// @param alsoAdmitted the names of the containers that were not seen, but share the name of an
+    ///     [Entry]
     /// @param unnamed the traffic that no [Entry] can admit
     /// @param refused the traffic that is refused already
     public record Server(
             String name,
             String network,
             List<Entry> entries,
+            List<String> alsoAdmitted,
             List<ConnectionSummary> unnamed,
             List<ConnectionSummary> refused)
             implements Message {}

@@ -24,6 +24,8 @@ import warren.control.ClientReport;
 import warren.control.ConnectionReport;
 import warren.control.ConnectionSummary;
 import warren.control.ConnectionsRequest;
+import warren.control.DeviceRequest;
+import warren.control.LimitedDeviceRequest;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
 import warren.net.IpAddress;
@@ -307,5 +309,67 @@ final class ConnectionsTest extends TrafficFixture {
                 List.of("db [web:5432/tcp]", "web [proxy:80/tcp]", "* []"),
                 all.stream().map(it -> it.name() + " " + entries(it)).toList());
         assertEquals(List.of("web " + unlisted + ":25/tcp 1"), lines(all.getLast().unnamed()));
+    }
+
+    @Test
+    void aWorkersOwnReportAddsNoEntryExceptForADevice() throws IOException {
+        IpAddress db = run(second, "db");
+        IpAddress laptop = addDevice(second, "laptop");
+        IpAddress proxy = run(worker, "proxy");
+        for (IpAddress server : List.of(db, laptop)) {
+            var claimed = new Flow(TCP, proxy, 40_000, server, 22);
+            track(proxy, entry(claimed, claimed.reversed(), true));
+        }
+
+        assertEquals(
+                List.of("laptop", "*"),
+                servers("*").stream().map(ClientReport.Server::name).toList());
+        assertEquals(List.of("proxy:22/tcp"), entries("laptop"));
+    }
+
+    @Test
+    void aSharedAliasIsNotUsedAndANamesakeIsReported() throws IOException {
+        IpAddress db = run(second, "db");
+        connect(run(admin, "order_api", "backend"), db, TCP, 5432);
+        run(admin, "billing_api", "backend");
+        admin.up("blog-proxy-1", false);
+        connect(run(worker, "proxy"), db, TCP, 5432);
+
+        assertEquals(List.of("order_api:5432/tcp", "proxy:5432/tcp"), entries("db"));
+        assertEquals(List.of("proxy.blog"), servers("db").getFirst().alsoAdmitted());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void theServersFiguresCount(boolean isServerOnWorker) throws IOException {
+        IpAddress client = run(isServerOnWorker ? second : worker, "proxy");
+        IpAddress server = run(isServerOnWorker ? worker : second, "cache");
+        connect(client, server, TCP, 80);
+        var more = new Flow(TCP, client, 40_001, server, 80);
+        track(client, entry(more, more.reversed(), true));
+
+        assertEquals(List.of("proxy cache:80/tcp 1"), lines((String) null));
+    }
+
+    @Test
+    void aDevicesReachRefusesWhatTheServersRuleAdmits() throws IOException {
+        IpAddress db = run(admin, "db");
+        var request =
+                new LimitedDeviceRequest(
+                        new DeviceRequest("guest", null, null, null, false, null),
+                        List.of(),
+                        "db:80");
+        IpAddress guest =
+                IpAddress.parse(
+                        admin.agent
+                                .daemon()
+                                .call(Routes.ADD_LIMITED_DEVICE, request)
+                                .device()
+                                .address());
+        setRule("db", "guest");
+        refuse(admin, guest, db, 80);
+        refuse(admin, guest, db, 22);
+
+        assertEquals(List.of("guest db:22/tcp refused"), lines((String) null));
     }
 }

@@ -5,11 +5,24 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds words in an access rule that may not mean what the user intended.
+/// The checks of an access rule that both the commands and the agent make.
 public final class RuleText {
     private static final Set<String> LIKE_A_WILDCARD = Set.of("all", "any", "anyone", "everyone");
 
+    public static final int MAX_ENTRIES = 64;
+
+    /// Of a network's rule, with a space after each comma.
+    public static final int MAX_NETWORK_LENGTH = 700;
+
     private RuleText() {}
+
+    /// Whether `warren access set` accepts the size of a rule.
+    ///
+    /// @param rule with commas and without spaces
+    public static boolean fitsNetwork(String rule) {
+        return rule.split(",", -1).length <= MAX_ENTRIES
+                && rule.replace(",", ", ").length() <= MAX_NETWORK_LENGTH;
+    }
 
     /// A warning about the first entry such as `all` or `any:80`; null if there is none. These
     /// are valid container names, so reading them as `*` could open a container by mistake.

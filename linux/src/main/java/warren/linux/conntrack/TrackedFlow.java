@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.linux.conntrack;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,10 +29,13 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
     /// The kernel walks the whole host's table for that. Over netlink it locks each bucket, which
     /// takes six times as long as for the file in `/proc`. But that file is optional, and Ubuntu
     /// lacks it.
-    public static void scan(Consumer<TrackedFlow> receiver) throws IOException {
+    ///
+    /// @return false if the table is empty
+    @CanIgnoreReturnValue
+    public static boolean scan(Consumer<TrackedFlow> receiver) throws IOException {
         Integer entries = Sysctl.net("netfilter", "nf_conntrack_count").find();
         if (entries == null || entries == 0) {
-            return;
+            return false;
         }
         if (entries > MAX_IN_LISTING || !Files.exists(LISTING)) {
             try (ConnectionTable table = ConnectionTable.open()) {
@@ -44,7 +48,7 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
                                                 it.replied(),
                                                 it.bytes())));
             }
-            return;
+            return true;
         }
         for (String line : Files.readAllLines(LISTING, StandardCharsets.ISO_8859_1)) {
             TrackedFlow flow = parse(line);
@@ -52,6 +56,7 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
                 receiver.accept(flow);
             }
         }
+        return true;
     }
 
     /// Reads a line of `ct_seq_show` in `net/netfilter/nf_conntrack_standalone.c`; null if it is

@@ -3,6 +3,7 @@ package warren.agent.diagnostics.traffic;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +40,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         ContainerNetwork only = network != null || isAll ? choice.parse(network) : null;
         NetworkMap map = choice.core().map().get();
         List<IpAddress> servers =
-                (isAll ? names.all() : names.find(name))
+                (isAll ? names.known().all() : names.known().find(name))
                         .stream()
                                 .filter(it -> names.label(it).kind() != ConnectionSummary.Kind.NODE)
                                 .filter(
@@ -49,10 +50,10 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                                                                 map.cluster().network().around(it)))
                                 .toList();
         if (servers.isEmpty() && !isAll) {
-            throw names.unknown(name).refusal();
+            throw names.known().unknown(name).refusal();
         }
 
-        Map<NodeId, List<IpAddress>> tables = names.byNode(servers);
+        Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
         // A device has no table, so its clients' nodes have to be asked.
         boolean hasDevice =
                 servers.stream()
@@ -64,6 +65,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         Map<IpAddress, List<FlowCount>> inbound =
                 seen.flows().stream()
                         .filter(it -> !isFromOwnHost(it.group(), names))
+                        .filter(it -> it.refused() || isBelieved(it.group(), seen, names))
                         .collect(Collectors.groupingBy(it -> it.group().server()));
 
         List<ClientReport.Server> all =
@@ -84,6 +86,14 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                                 .map(it -> server(name, it.getKey(), it.getValue(), inbound, names))
                                 .toList();
         return new ClientReport(all, seen.missing());
+    }
+
+    /// A worker must not write itself into a rule by claiming to be a client. Only a device has no
+    /// table of its own to confirm that.
+    private static boolean isBelieved(
+            FlowGroup flow, TrafficSurvey.Result seen, AddressNames names) {
+        return !seen.onlyFromWorkers().contains(flow)
+                || names.label(flow.server()).kind() == ConnectionSummary.Kind.DEVICE;
     }
 
     /// No rule applies to the connections of a container's own host.
@@ -113,7 +123,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         List<ClientReport.Server> all = new ArrayList<>();
         for (String name : serverNames) {
             List<IpAddress> named =
-                    names.find(name).stream()
+                    names.known().find(name).stream()
                             .filter(it -> names.label(it).network().equals(network))
                             .toList();
             all.add(server(name, network, named, inbound, names));
@@ -123,6 +133,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                 new ClientReport.Server(
                         AppliedRule.DEFAULT,
                         network,
+                        List.of(),
                         List.of(),
                         ConnectionSummaries.of(cutOff, names),
                         List.of()));
@@ -136,6 +147,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
             Map<IpAddress, List<FlowCount>> inbound,
             AddressNames names) {
         Set<ClientReport.Entry> entries = new TreeSet<>(ORDER);
+        Set<String> clients = new HashSet<>();
         List<FlowCount> unnamed = new ArrayList<>();
         List<FlowCount> refused = new ArrayList<>();
         for (IpAddress container : containers) {
@@ -147,14 +159,27 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                 } else if (client == null) {
                     unnamed.add(each);
                 } else {
+                    clients.add(names.label(flow.client()).name());
                     entries.add(new ClientReport.Entry(client, flow.port(), flow.protocolName()));
                 }
             }
         }
+        List<String> namesakes =
+                entries.stream()
+                        .map(ClientReport.Entry::client)
+                        .distinct()
+                        .flatMap(it -> names.known().find(it).stream())
+                        .map(names::label)
+                        .filter(it -> it.network().equals(network) && !clients.contains(it.name()))
+                        .map(AddressNames.Label::name)
+                        .distinct()
+                        .sorted()
+                        .toList();
         return new ClientReport.Server(
                 name,
                 network,
                 List.copyOf(entries),
+                namesakes,
                 ConnectionSummaries.of(unnamed, names),
                 ConnectionSummaries.of(refused, names));
     }

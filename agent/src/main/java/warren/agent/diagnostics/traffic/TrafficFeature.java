@@ -51,15 +51,15 @@ public final class TrafficFeature implements Feature {
             TrafficSurvey.Result all = survey.run(survey.allNodes(), null);
             return new ConnectionReport(ConnectionSummaries.of(all.flows(), names), all.missing());
         }
-        Set<IpAddress> named = Set.copyOf(names.findWithNodes(name));
+        Set<IpAddress> named = Set.copyOf(names.known().findWithNodes(name));
         if (named.isEmpty()) {
-            throw names.unknown(name).refusal();
+            throw names.known().unknown(name).refusal();
         }
         // A running container's own table has all of its traffic. The other nodes still have to say
         // what they have refused it.
-        boolean hasTables = named.stream().allMatch(names::hasOwnTable);
+        boolean hasTables = named.stream().allMatch(names.known()::hasOwnTable);
         TrafficSurvey.Result seen =
-                survey.run(survey.allNodes(), hasTables ? names.byNode(named) : null);
+                survey.run(survey.allNodes(), hasTables ? names.known().byNode(named) : null);
         List<FlowCount> flows =
                 seen.flows().stream()
                         .filter(

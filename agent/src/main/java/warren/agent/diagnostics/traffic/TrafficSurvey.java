@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,10 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     private static final int FEW_FLOWS = 40;
 
-    record Result(List<FlowCount> flows, List<MissingNode> missing) {}
+    /// @param onlyFromWorkers the flows that only their client's node has reported, which is a
+    ///     worker
+    record Result(
+            List<FlowCount> flows, Set<FlowGroup> onlyFromWorkers, List<MissingNode> missing) {}
 
     /// This node and its peers, except ephemeral nodes that have vanished.
     List<NodeId> allNodes() {
@@ -86,7 +91,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
             }
         }
         missing.sort(Comparator.comparing(MissingNode::name));
-        return new Result(merge(map, answers), missing);
+        return merge(map, answers, missing);
     }
 
     private static MissingNode.Reason silence(@Nullable Member member) {
@@ -134,7 +139,10 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     /// A node's answer counts only for the traffic of its own addresses. If both ends report the
     /// same traffic, the server's figures count.
-    static List<FlowCount> merge(NetworkMap map, Map<NodeId, NodeTraffic> answers) {
+    private static Result merge(
+            NetworkMap map, Map<NodeId, NodeTraffic> answers, List<MissingNode> missing) {
+        Set<FlowGroup> fromWorkers = new HashSet<>();
+        Set<FlowGroup> fromServers = new HashSet<>();
         Map<FlowGroup, FlowCount> admitted = new HashMap<>();
         Map<FlowGroup, FlowCount> refused = new HashMap<>();
         answers.forEach(
@@ -148,11 +156,21 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
                         }
                         if (node.equals(map.nodeAt(group.server()))) {
                             all.put(group, each);
+                            if (!each.refused()) {
+                                fromServers.add(group);
+                            }
                         } else if (node.equals(map.nodeAt(group.client()))) {
                             all.putIfAbsent(group, each);
+                            if (map.isOtherWorker(node)) {
+                                fromWorkers.add(group);
+                            }
                         }
                     }
                 });
-        return Stream.concat(admitted.values().stream(), refused.values().stream()).toList();
+        fromWorkers.removeAll(fromServers);
+        return new Result(
+                Stream.concat(admitted.values().stream(), refused.values().stream()).toList(),
+                fromWorkers,
+                missing);
     }
 }

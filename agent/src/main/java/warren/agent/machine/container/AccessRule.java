@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import warren.control.Diagnosis;
 import warren.control.RefusedException;
+import warren.control.text.RuleText;
 import warren.control.text.Spelling;
 import warren.control.text.UserText;
 
@@ -23,8 +24,6 @@ public record AccessRule(List<Entry> entries) {
 
     /// The rule `none`.
     public static final AccessRule CLOSED = new AccessRule(List.of());
-
-    private static final int MAX_ENTRIES = 64;
 
     /// Of the normal form, so that `why` can quote all of it.
     private static final int MAX_LENGTH = 1500;
@@ -67,10 +66,10 @@ public record AccessRule(List<Entry> entries) {
             throw new IllegalArgumentException(
                     "the access rule is empty; write `none` to admit nothing");
         }
-        if (words.size() > MAX_ENTRIES || String.join(", ", words).length() > MAX_LENGTH) {
+        if (words.size() > RuleText.MAX_ENTRIES || String.join(", ", words).length() > MAX_LENGTH) {
             throw new IllegalArgumentException(
                     "the access rule exceeds %d entries or %d characters; give its clients a common alias"
-                            .formatted(MAX_ENTRIES, MAX_LENGTH));
+                            .formatted(RuleText.MAX_ENTRIES, MAX_LENGTH));
         }
         return new AccessRule(
                 words.equals(List.of(NONE))

@@ -181,6 +181,14 @@ public record ContainerDnsRules(
         }
     }
 
+    /// Whether the calling thread's namespace has the table, without which it may not track
+    /// connections.
+    public static boolean isLoaded() throws IOException {
+        try (Nftables nftables = Nftables.open()) {
+            return nftables.hasRules(TABLE);
+        }
+    }
+
     public static void remove(NetworkNamespace namespace) throws IOException {
         Nft.SYSTEM.loadIn(namespace, DELETE);
     }

@@ -98,6 +98,8 @@ public interface Host extends InstantSource {
 
     /// Lists the conntrack entries in a container's network namespace, or none if the namespace is
     /// gone. The receiver runs on another thread while the caller waits.
+    ///
+    /// @throws IOException also if the namespace does not track its connections
     void scanConntrack(Container container, Consumer<TrackedFlow> receiver) throws IOException;
 
     /// The IPv4 DNS servers in use, including those behind systemd-resolved.

@@ -42,6 +42,7 @@ import warren.agent.machine.dns.LinuxDnsListeners;
 import warren.agent.machine.ebpf.FailClosedFilters;
 import warren.agent.machine.ebpf.FastPath;
 import warren.agent.machine.firewall.AddressTranslator;
+import warren.agent.machine.firewall.ContainerDnsRules;
 import warren.agent.machine.firewall.NamespaceTranslator;
 import warren.agent.machine.firewall.Netfilter;
 import warren.agent.machine.firewall.PacketFilter;
@@ -258,13 +259,13 @@ public final class LinuxHost implements Host {
     public void scanConntrack(Container container, Consumer<TrackedFlow> receiver)
             throws IOException {
         try (NetworkNamespace namespace = container.openNamespaceIfPresent()) {
-            if (namespace != null) {
-                boolean _ =
-                        namespace.run(
-                                () -> {
-                                    TrackedFlow.scan(receiver);
-                                    return true;
-                                });
+            if (namespace != null
+                    && !namespace.run(
+                            () ->
+                                    TrackedFlow.scan(receiver)
+                                            || container.isExposed()
+                                            || ContainerDnsRules.isLoaded())) {
+                throw new IOException("the container does not track its connections");
             }
         }
     }

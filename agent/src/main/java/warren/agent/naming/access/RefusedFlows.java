@@ -60,7 +60,8 @@ public record RefusedFlows(LiveMap map, PacketFilter filter, Supplier<Admissions
                                 AccessFilters.Target::address, it -> it, (first, _) -> first));
     }
 
-    /// False if neither end has a rule any more, because the refusal has still happened.
+    /// Whether the server's rule and the client's reach both admit the flow now. If the rule or its
+    /// container is gone, the refusal stays listed.
     private static boolean admits(
             AccessFilters.@Nullable Target server,
             AccessFilters.@Nullable Target client,

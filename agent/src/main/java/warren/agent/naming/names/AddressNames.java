@@ -1,28 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.Member;
-import warren.cluster.node.NamedAddress;
-import warren.cluster.node.NodeAddress;
-import warren.cluster.node.NodeId;
 import warren.control.ConnectionSummary;
-import warren.control.Diagnosis;
 import warren.control.NodeRef;
-import warren.control.text.UserText;
 import warren.net.IpAddress;
 
 /// Names the addresses in a list of recent traffic, as access rules would name them. Made for one
@@ -36,35 +27,24 @@ public final class AddressNames {
     public record Label(
             String name, ConnectionSummary.Kind kind, String network, @Nullable NodeRef node) {}
 
-    private record Owner(
-            @Nullable NodeId node,
-            PublishedContainer names,
-            ConnectionSummary.Kind kind,
-            boolean isRunning) {}
-
     private record Service(String name, ServiceId id, ContainerNetwork network) {}
 
     private final NetworkMap map;
     private final NameTable table;
     private final NetworkTable networks;
-    private final Map<NodeId, List<NamedAddress>> published;
-    private final Map<IpAddress, FormerContainers.Former> former;
-    private final Map<IpAddress, Owner> owners = new HashMap<>();
+    private final KnownAddresses known;
     private final Map<IpAddress, Label> labels = new HashMap<>();
     private final Map<Service, Boolean> unambiguous = new HashMap<>();
 
-    /// @param published the names of all nodes, including those that a worker may not publish
-    AddressNames(
-            NetworkMap map,
-            NameTable table,
-            NetworkTable networks,
-            Map<NodeId, List<NamedAddress>> published,
-            Map<IpAddress, FormerContainers.Former> former) {
+    AddressNames(NetworkMap map, NameTable table, NetworkTable networks, KnownAddresses known) {
         this.map = map;
         this.table = table;
         this.networks = networks;
-        this.published = published;
-        this.former = former;
+        this.known = known;
+    }
+
+    public KnownAddresses known() {
+        return known;
     }
 
     /// @param address see [NetworkMap#inOverlay]
@@ -73,15 +53,15 @@ public final class AddressNames {
     }
 
     private Label findLabel(IpAddress address) {
-        Owner owner = owner(address);
-        NodeRef node = owner.node == null ? null : map.ref(owner.node);
+        KnownAddresses.Owner owner = known.owner(address);
+        NodeRef node = owner.node() == null ? null : map.ref(owner.node());
         String name =
-                node != null && owner.kind == ConnectionSummary.Kind.NODE
+                node != null && owner.kind() == ConnectionSummary.Kind.NODE
                         ? node.name()
                         : ruleName(address, null);
         return new Label(
                 Objects.requireNonNullElse(name, address.toString()),
-                owner.kind,
+                owner.kind(),
                 address.isV4() ? networkOf(networkAround(address)) : Names.COMMON_NETWORK,
                 node);
     }
@@ -99,18 +79,19 @@ public final class AddressNames {
     ///
     /// @param server the container whose rule is meant; null if the name is that of the rule itself
     public @Nullable String ruleName(IpAddress address, @Nullable IpAddress server) {
-        Owner owner = owner(address);
-        if (owner.kind == ConnectionSummary.Kind.NODE) {
+        KnownAddresses.Owner owner = known.owner(address);
+        if (owner.kind() == ConnectionSummary.Kind.NODE) {
             return null;
         }
-        PublishedContainer names = owner.names;
+        PublishedContainer names = owner.names();
         String service = names.serviceName();
         if (service == null) {
             return ownName(names);
         }
         boolean isHidden =
-                server != null && hides(owner(server).names.service(), names.service(), service);
-        boolean isOnWorker = map.isOtherWorker(owner.node); // its project gives it no right
+                server != null
+                        && hides(known.owner(server).names().service(), names.service(), service);
+        boolean isOnWorker = map.isOtherWorker(owner.node()); // its project gives it no right
         if (!isHidden
                 && (isOnWorker
                         || isUnambiguous(
@@ -139,7 +120,8 @@ public final class AddressNames {
                                 .allMatch(it -> table.at(it).service().equals(service.id)));
     }
 
-    private static @Nullable String ownName(PublishedContainer names) {
+    /// An alias replaces a generated name, unless other containers have that alias too.
+    private @Nullable String ownName(PublishedContainer names) {
         String title = names.title();
         if (title == null || !GENERATED.matcher(title).matches()) {
             return valid(title);
@@ -147,169 +129,19 @@ public final class AddressNames {
         return valid(
                 names.dnsNames().stream()
                         .filter(it -> !it.equals(title) && !NameEncoding.isShortId(it))
+                        .filter(
+                                it ->
+                                        Set.of(names.address())
+                                                .containsAll(
+                                                        table.all(
+                                                                it,
+                                                                networkAround(names.address())
+                                                                        ::equals)))
                         .findFirst()
                         .orElse(title));
     }
 
     private static @Nullable String valid(@Nullable String name) {
         return name != null && AccessRule.isName(name) ? name : null;
-    }
-
-    private Owner owner(IpAddress address) {
-        return owners.computeIfAbsent(address, this::findOwner);
-    }
-
-    private Owner findOwner(IpAddress address) {
-        NodeId node = map.nodeAt(address);
-        var nameless = new PublishedContainer(address, List.of());
-        if (!address.isV4()) {
-            return new Owner(node, nameless, ConnectionSummary.Kind.NODE, true);
-        }
-        PublishedContainer names = table.at(address);
-        // The table lacks a worker's unlisted names, even that of the node itself.
-        PublishedContainer claimed =
-                node != null && map.isOtherWorker(node) ? claimedBy(node, address) : names;
-        if (node != null && claimed.isNode(map.ref(node).name())) {
-            return new Owner(node, nameless, ConnectionSummary.Kind.NODE, true);
-        }
-        if (!claimed.names().isEmpty()) {
-            return new Owner(
-                    node,
-                    names,
-                    ConnectionSummary.Kind.valueOf(table.kindOf(address).name()),
-                    true);
-        }
-        FormerContainers.Former gone = former.get(address);
-        if (gone == null || (node != null && !node.equals(gone.node()))) {
-            return new Owner(node, nameless, ConnectionSummary.Kind.UNKNOWN, false);
-        }
-        return new Owner(
-                gone.node(),
-                accepted(gone),
-                gone.isDevice() ? ConnectionSummary.Kind.DEVICE : ConnectionSummary.Kind.CONTAINER,
-                false);
-    }
-
-    private PublishedContainer claimedBy(NodeId node, IpAddress address) {
-        return new PublishedContainer(
-                address,
-                published.getOrDefault(node, List.of()).stream()
-                        .filter(it -> it.address().equals(address))
-                        .map(NamedAddress::name)
-                        .toList());
-    }
-
-    /// Without a record, as after an eviction, the node's limits are unknown and no name counts.
-    private PublishedContainer accepted(FormerContainers.Former gone) {
-        PublishedContainer all = gone.names();
-        Member member = map.member(gone.node());
-        if (gone.node().equals(map.own().id()) || (member != null && !member.record().isWorker())) {
-            return all;
-        }
-        List<NamedAddress> names =
-                all.names().stream().map(it -> new NamedAddress(it, all.address())).toList();
-        return new PublishedContainer(
-                all.address(),
-                member == null
-                        ? List.of()
-                        : WorkerNames.of(member.record(), true, names).stream()
-                                .map(NamedAddress::name)
-                                .toList());
-    }
-
-    /// The containers and devices with a name, on all networks. `web.shop` also means the service
-    /// `web` of the project `shop`, and `web.backend` means `web` on that network.
-    public List<IpAddress> find(String name) {
-        int dot = name.lastIndexOf('.');
-        String start = name.substring(0, Math.max(dot, 0));
-        String end = name.substring(dot + 1);
-        Stream<IpAddress> qualified =
-                start.isEmpty()
-                        ? Stream.empty()
-                        : withName(start)
-                                .filter(
-                                        it ->
-                                                label(it).network().equalsIgnoreCase(end)
-                                                        || owner(it)
-                                                                .names
-                                                                .service()
-                                                                .equals(
-                                                                        ServiceId.hashed(
-                                                                                end, start)));
-        return Stream.concat(withName(name), qualified).distinct().toList();
-    }
-
-    private Stream<IpAddress> withName(String name) {
-        String key = NameEncoding.key(name);
-        return Stream.concat(
-                table.all(key, _ -> true).stream(),
-                former.values().stream()
-                        .map(FormerContainers.Former::names)
-                        .filter(it -> it.has(key))
-                        .map(PublishedContainer::address)
-                        .filter(it -> owner(it).names.has(key)));
-    }
-
-    /// Like [#find], but the text may also be an address or the name of a node, in any case.
-    public List<IpAddress> findWithNodes(String text) {
-        try {
-            return Stream.ofNullable(map.inOverlay(IpAddress.parse(text))).toList();
-        } catch (IllegalArgumentException _) {
-            String name =
-                    NamedAddress.ofTitle(text)
-                            .replaceFirst("[.]" + Pattern.quote(Names.DOMAIN) + "[.]?$", "");
-            List<IpAddress> all = new ArrayList<>(find(name));
-            Stream.concat(Stream.of(map.own()), map.peers().stream().map(Member::record))
-                    .filter(it -> it.name().equalsIgnoreCase(name))
-                    .forEach(
-                            node -> {
-                                all.add(NodeAddress.of(map.cluster().id(), node.id()));
-                                addressesOf(node.id())
-                                        .filter(it -> owner(it).kind == ConnectionSummary.Kind.NODE)
-                                        .forEach(all::add);
-                            });
-            return all;
-        }
-    }
-
-    /// The addresses of all containers, devices and nodes.
-    public List<IpAddress> all() {
-        return published.keySet().stream().flatMap(this::addressesOf).toList();
-    }
-
-    private Stream<IpAddress> addressesOf(NodeId node) {
-        return published.getOrDefault(node, List.of()).stream()
-                .map(NamedAddress::address)
-                .distinct()
-                .filter(it -> node.equals(map.owner(it)));
-    }
-
-    /// Whether the address belongs to a running container, whose conntrack table has all of its
-    /// traffic.
-    public boolean hasOwnTable(IpAddress address) {
-        Owner owner = owner(address);
-        return owner.isRunning
-                && (owner.kind == ConnectionSummary.Kind.CONTAINER
-                        || owner.kind == ConnectionSummary.Kind.EXPOSED);
-    }
-
-    public Map<NodeId, List<IpAddress>> byNode(Collection<IpAddress> addresses) {
-        Map<NodeId, List<IpAddress>> all = new HashMap<>();
-        for (IpAddress each : addresses) {
-            NodeId node = map.nodeAt(each);
-            if (node != null) {
-                all.computeIfAbsent(node, _ -> new ArrayList<>()).add(each);
-            }
-        }
-        return all;
-    }
-
-    /// Why [#find] has found nothing.
-    public Diagnosis unknown(String name) {
-        Diagnosis hidden = WorkerReports.hidden(name, map, published);
-        return hidden != null
-                ? hidden
-                : Diagnosis.of("no running container or device is named " + UserText.shorten(name))
-                        .fix("list the names and networks", "warren containers");
     }
 }

@@ -349,8 +349,14 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
     }
 
     public AddressNames addresses() {
+        NetworkMap now = map.get();
+        NameTable table = directory.table();
+        NetworkTable networks = gossip.networks().table();
         return new AddressNames(
-                map.get(), directory.table(), gossip.networks().table(), published(), former.all());
+                now,
+                table,
+                networks,
+                new KnownAddresses(now, table, networks, published(), former.all()));
     }
 
     public FormerContainers former() {
