@@ -5,9 +5,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.Attempt;
@@ -19,6 +20,8 @@ import warren.control.WhyResult;
 
 /// `warren why`: explains why a source does or does not reach a target.
 final class WhyCommand {
+    private static final int HEADLINES_SHOWN = 4;
+
     private static final Option VERBOSE =
             Option.flag("--verbose", "also list the checks at both ends");
 
@@ -59,11 +62,13 @@ final class WhyCommand {
             out.println();
             table(why.attempts()).print(out);
         }
-        UnaryOperator<List<Diagnosis>> shortened =
-                verbose ? UnaryOperator.identity() : new ReplicaProblems(why.attempts())::merge;
+        Consumer<List<Diagnosis>> printer =
+                verbose || why.attempts().size() < 2
+                        ? it -> ExplanationText.printProblems(it, report)
+                        : it -> printByCode(it, report);
         if (!why.causeList().isEmpty()) {
             out.println();
-            ExplanationText.printProblems(shortened.apply(why.causeList()), report);
+            printer.accept(why.causeList());
         }
         List<Diagnosis> others = new ArrayList<>(why.others());
         if (verbose) {
@@ -72,7 +77,7 @@ final class WhyCommand {
         if (!others.isEmpty()) {
             out.println();
             out.println("Also found:");
-            ExplanationText.printProblems(shortened.apply(others), report);
+            printer.accept(others);
         }
         if (verbose) {
             ExplanationText.printSteps(why.steps(), why.diagnoses(), report);
@@ -85,6 +90,27 @@ final class WhyCommand {
             out.println();
             report.paragraph(
                     "", "--verbose also shows problems that are not on this path: " + codes);
+        }
+    }
+
+    /// Replicas tend to have the same problem. Prints the first problem with each code in full, and
+    /// only the headlines of the next few.
+    private static void printByCode(List<Diagnosis> problems, ReportText report) {
+        var byCode =
+                problems.stream()
+                        .distinct()
+                        .collect(
+                                Collectors.groupingBy(
+                                        Diagnosis::code, LinkedHashMap::new, Collectors.toList()));
+        for (List<Diagnosis> group : byCode.values()) {
+            report.print(group.getFirst());
+            group.stream()
+                    .skip(1)
+                    .limit(HEADLINES_SHOWN)
+                    .forEach(it -> report.paragraph("  also: ", it.headline()));
+            if (group.size() > 1) {
+                report.paragraph("  ", "--verbose shows the details of each");
+            }
         }
     }
 

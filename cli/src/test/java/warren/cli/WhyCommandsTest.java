@@ -167,6 +167,53 @@ class WhyCommandsTest {
                 out.toString(StandardCharsets.UTF_8));
     }
 
+    @Test
+    void whyShowsTheDetailsOfEachKindOfProblemOnceForAllReplicas() {
+        List<String> nodes = List.of("a", "b", "c");
+        List<Diagnosis> problems =
+                nodes.stream()
+                        .map(
+                                it ->
+                                        Diagnosis.of(
+                                                        it.equals("b")
+                                                                ? "nothing-listens"
+                                                                : "access-denied",
+                                                        "app fails")
+                                                .because("seen on " + it)
+                                                .on(it))
+                        .toList();
+        List<Attempt> rows =
+                nodes.stream().map(it -> attempt(it, Attempt.Outcome.NO_PATH, null)).toList();
+        agent.answer(
+                "/v1/why",
+                200,
+                new WhyResult(
+                                false,
+                                List.of(),
+                                "headline",
+                                List.of(),
+                                List.of(),
+                                rows,
+                                problems,
+                                3,
+                                3)
+                        .jsonText());
+
+        run("why", "web", "app:80");
+        assertEquals(
+                """
+                problem: on a, app fails [access-denied]
+                  - seen on a
+                  also: on c, app fails
+                  --verbose shows the details of each
+                problem: on b, app fails [nothing-listens]
+                  - seen on b
+                """,
+                out.toString(StandardCharsets.UTF_8).split("\n\n")[2]);
+        run("why", "web", "app:80", "--verbose");
+        assertTrue(out.toString(StandardCharsets.UTF_8).contains("seen on c"));
+    }
+
     private static Attempt attempt(String node, Attempt.Outcome outcome, Long micros) {
         return new Attempt(
                 "web", "a", "app", node, "10.100.0.3", "front", outcome, false, micros, null, null);
