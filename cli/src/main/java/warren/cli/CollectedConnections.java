@@ -12,36 +12,11 @@ import warren.control.ConnectionSummary;
 /// The union of several lists of recent connections. The lists overlap, so each line keeps its
 /// highest figures. Not thread-safe.
 final class CollectedConnections {
-    private record Key(
-            String client,
-            String server,
-            String network,
-            int port,
-            String protocol,
-            boolean refused) {}
-
-    private final Map<Key, ConnectionSummary> all =
-            new TreeMap<>(
-                    Comparator.comparing(Key::client)
-                            .thenComparing(Key::server)
-                            .thenComparing(Key::network)
-                            .thenComparingInt(Key::port)
-                            .thenComparing(Key::protocol)
-                            .thenComparing(Key::refused));
+    private final Map<ConnectionSummary, ConnectionSummary> all =
+            new TreeMap<>(ConnectionSummary.ORDER);
 
     void add(List<ConnectionSummary> next) {
-        for (ConnectionSummary it : next) {
-            all.merge(
-                    new Key(
-                            it.client().name(),
-                            it.server().name(),
-                            it.network(),
-                            it.port(),
-                            it.protocol(),
-                            it.refused()),
-                    it,
-                    CollectedConnections::highest);
-        }
+        next.forEach(it -> all.merge(it, it, CollectedConnections::highest));
     }
 
     private static ConnectionSummary highest(ConnectionSummary old, ConnectionSummary next) {

@@ -26,8 +26,6 @@ final class EventsCommand {
                     "--since",
                     "TIME",
                     "only the events after a time, such as 2h, 2026-03-01 or '2026-03-01 14:30'");
-    private static final DateTimeFormatter LOCAL_TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
     static final Subcommand COMMAND =
             new Subcommand(
@@ -82,7 +80,8 @@ final class EventsCommand {
     }
 
     static void print(EventReport report, ZoneId zone, ReportText text) {
-        DateTimeFormatter format = LOCAL_TIME.withZone(zone);
+        DateTimeFormatter format =
+                DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss").withZone(zone);
         if (report.events().isEmpty()) {
             text.out().println("No events.");
         } else {

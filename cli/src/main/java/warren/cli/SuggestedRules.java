@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
@@ -47,7 +46,7 @@ final class SuggestedRules {
     /// The nodes that every list has lacked; null before the first list.
     private @Nullable Set<MissingNode> neverComplete;
 
-    private int failures;
+    private boolean hasFailed;
 
     synchronized void add(ClientReport report) {
         for (ClientReport.Server server : report.servers()) {
@@ -69,7 +68,7 @@ final class SuggestedRules {
 
     /// Notes that the agent has not given a list.
     synchronized void addFailure() {
-        failures++;
+        hasFailed = true;
     }
 
     /// Prints only the commands to the standard output, and none if they would cut off clients that
@@ -85,8 +84,10 @@ final class SuggestedRules {
                     problem.fix("check those nodes, and try again", "warren status").refusal());
             return Exit.FAILED;
         }
+        List<String> commands = new ArrayList<>();
         for (var server : servers.entrySet()) {
-            if (!RuleText.fitsNetwork(rule(server.getValue().entries))) {
+            String rule = rule(server.getValue().entries);
+            if (!RuleText.fitsNetwork(rule)) {
                 String name = server.getKey().name;
                 console.printError(
                         Diagnosis.of(name + " has too many clients and ports for one rule")
@@ -96,21 +97,18 @@ final class SuggestedRules {
                                 .refusal());
                 return Exit.FAILED;
             }
+            commands.add(command(server.getKey(), rule));
         }
         // If a server's rule is refused, the rule for `*` must not close that server.
-        console.out()
-                .println(
-                        servers.entrySet().stream()
-                                .map(it -> command(it.getKey(), it.getValue()))
-                                .collect(Collectors.joining(" &&\n")));
+        console.out().println(String.join(" &&\n", commands));
         return warn(console) ? Exit.FAILED : Exit.DONE;
     }
 
-    private static String command(Subject subject, Seen seen) {
+    private static String command(Subject subject, String rule) {
         return "warren access set %s %s --network %s"
                 .formatted(
                         ShellText.quote(subject.name),
-                        ShellText.quote(rule(seen.entries)),
+                        ShellText.quote(rule),
                         ShellText.quote(subject.network));
     }
 
@@ -119,7 +117,7 @@ final class SuggestedRules {
         List<String> warnings = new ArrayList<>();
         ConnectionsCommand.describe(missing)
                 .forEach(it -> warnings.add("at times " + it + ", so clients may be missing"));
-        if (failures > 0) {
+        if (hasFailed) {
             warnings.add("at times this node's agent gave no list, so clients may be missing");
         }
         boolean cutsOff = false;

@@ -109,26 +109,17 @@ final class Table {
 
     private int longestPart(int column) {
         return rows.stream()
-                .flatMap(row -> PART.matcher(row.get(column)).results())
-                .mapToInt(it -> it.group().stripTrailing().length())
+                .flatMap(row -> parts(row.get(column)).stream())
+                .mapToInt(it -> it.stripTrailing().length())
                 .reduce(headers.get(column).length(), Math::max);
     }
 
     private static List<String> wrap(String cell, int width) {
-        if (cell.length() <= width) {
-            return List.of(cell);
-        }
-        List<String> lines = new ArrayList<>();
-        String line = "";
-        for (String part : PART.matcher(cell).results().map(MatchResult::group).toList()) {
-            if (!line.isEmpty() && (line + part).stripTrailing().length() > width) {
-                lines.add(line.stripTrailing());
-                line = "";
-            }
-            line += part;
-        }
-        lines.add(line.stripTrailing());
-        return lines;
+        return cell.length() <= width ? List.of(cell) : ReportText.wrap(parts(cell), width);
+    }
+
+    private static List<String> parts(String cell) {
+        return PART.matcher(cell).results().map(MatchResult::group).toList();
     }
 
     private int[] widths() {

@@ -27,12 +27,13 @@ final class Watch {
     }
 
     /// A terminal is redrawn. Otherwise, refreshes follow each other. Errors do not stop it, so
-    /// that it outlasts an agent restart.
+    /// that it outlasts an agent restart. The time that the agent takes is part of the interval.
     static int run(Console console, boolean json, View view, Duration interval) {
         boolean redraw = !json && console.isTerminal() && !"dumb".equals(System.getenv("TERM"));
         String before = redraw ? CLEAR_SCREEN : "";
         String after = redraw || json ? "" : "\n";
         while (true) {
+            long startNanos = System.nanoTime();
             ByteArrayOutputStream frame = new ByteArrayOutputStream();
             try {
                 view.print(new PrintStream(frame, true, UTF_8));
@@ -46,7 +47,7 @@ final class Watch {
                 return Exit.DONE; // Console.finish reports it
             }
             try {
-                Thread.sleep(interval);
+                Thread.sleep(interval.minusNanos(System.nanoTime() - startNanos));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return Exit.DONE;

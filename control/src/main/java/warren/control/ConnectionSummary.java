@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.control;
 
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +22,25 @@ public record ConnectionSummary(
         int connections,
         @Nullable Long bytes)
         implements Message {
+    /// Two summaries that are equal in this order describe the same traffic.
+    public static final Comparator<ConnectionSummary> ORDER =
+            Comparator.comparing(ConnectionSummary::client, End.ORDER)
+                    .thenComparing(ConnectionSummary::server, End.ORDER)
+                    .thenComparing(ConnectionSummary::network)
+                    .thenComparingInt(ConnectionSummary::port)
+                    .thenComparing(ConnectionSummary::protocol)
+                    .thenComparing(ConnectionSummary::refused);
+
     /// The containers that share a name, such as the replicas of a service.
     ///
     /// @param name the address if the container has no name that this node accepts
     /// @param address that of one of the containers
     /// @param nodes the names of the nodes that run the containers
     public record End(String name, Kind kind, String address, List<String> nodes)
-            implements Message {}
+            implements Message {
+        private static final Comparator<End> ORDER =
+                Comparator.comparing(End::name).thenComparing(End::kind);
+    }
 
     public enum Kind {
         CONTAINER,

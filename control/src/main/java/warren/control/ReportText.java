@@ -2,8 +2,8 @@
 package warren.control;
 
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// Prints problems in the style of a compiler's errors:
@@ -58,14 +58,28 @@ public record ReportText(PrintStream out, int columns) {
 
     /// Prints wrapped text after a label. Further lines are indented by the label's length.
     public void paragraph(String label, String text) {
-        StringBuilder line = new StringBuilder(label);
-        for (String word : WORD.matcher(text).results().map(MatchResult::group).toList()) {
-            if (line.length() > label.length() && line.length() + word.length() > columns) {
-                out.println(line.toString().stripTrailing());
-                line = new StringBuilder(" ".repeat(label.length()));
-            }
-            line.append(word).append(' ');
+        List<String> words = WORD.matcher(text).results().map(it -> it.group() + " ").toList();
+        String start = label;
+        for (String line : wrap(words, columns - label.length())) {
+            out.println((start + line).stripTrailing());
+            start = " ".repeat(label.length());
         }
-        out.println(line.toString().stripTrailing());
+    }
+
+    /// Fills lines with the parts of a text. A part that is wider than `width` gets its own line.
+    ///
+    /// @param parts each with the spaces that follow it
+    public static List<String> wrap(List<String> parts, int width) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder();
+        for (String part : parts) {
+            if (!line.isEmpty() && line.length() + part.stripTrailing().length() > width) {
+                lines.add(line.toString().stripTrailing());
+                line.setLength(0);
+            }
+            line.append(part);
+        }
+        lines.add(line.toString().stripTrailing());
+        return lines;
     }
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.diagnostics.traffic;
 
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.naming.names.AddressNames;
 import warren.control.ConnectionSummary;
@@ -16,76 +16,68 @@ import warren.net.IpAddress;
 
 /// Adds up traffic by the names of its clients and servers. Pure.
 final class ConnectionSummaries {
-    private record Key(
-            String client,
-            String server,
-            String network,
-            int port,
-            String protocol,
-            boolean refused,
-            ConnectionSummary.Kind clientKind,
-            ConnectionSummary.Kind serverKind) {}
-
-    private static final Comparator<Key> ORDER =
-            Comparator.comparing(Key::client)
-                    .thenComparing(Key::server)
-                    .thenComparing(Key::network)
-                    .thenComparingInt(Key::port)
-                    .thenComparing(Key::protocol)
-                    .thenComparing(Key::refused);
-
     private ConnectionSummaries() {}
 
     static List<ConnectionSummary> of(List<FlowCount> flows, AddressNames names) {
-        Map<Key, List<FlowCount>> byName =
-                flows.stream().collect(Collectors.groupingBy(it -> key(it, names)));
-        return byName.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(ORDER))
-                .map(it -> summary(it.getKey(), it.getValue(), names))
-                .toList();
-    }
-
-    private static Key key(FlowCount flow, AddressNames names) {
-        FlowGroup group = flow.group();
-        AddressNames.Label client = names.label(group.client());
-        AddressNames.Label server = names.label(group.server());
-        return new Key(
-                client.name(),
-                server.name(),
-                server.kind() == ConnectionSummary.Kind.NODE ? client.network() : server.network(),
-                group.port(),
-                group.protocolName(),
-                flow.refused(),
-                client.kind(),
-                server.kind());
-    }
-
-    private static ConnectionSummary summary(Key key, List<FlowCount> flows, AddressNames names) {
-        FlowCount total = flows.stream().reduce(FlowCount::plus).orElseThrow();
-        return new ConnectionSummary(
-                end(flows, FlowGroup::client, names),
-                end(flows, FlowGroup::server, names),
-                key.network,
-                key.protocol,
-                key.port,
-                key.refused,
-                total.connections(),
-                total.bytes() == 0 ? null : total.bytes());
-    }
-
-    /// Both ends have the addresses of the first flow, so that `warren why` can repeat that flow.
-    private static ConnectionSummary.End end(
-            List<FlowCount> flows, Function<FlowGroup, IpAddress> side, AddressNames names) {
-        Set<String> nodes = new TreeSet<>();
-        for (FlowCount each : flows) {
-            NodeRef node = names.label(side.apply(each.group())).node();
-            if (node != null) {
-                nodes.add(node.name());
-            }
+        Map<IpAddress, ConnectionSummary.End> ends = new HashMap<>();
+        Function<IpAddress, ConnectionSummary.End> end =
+                address -> ends.computeIfAbsent(address, it -> end(it, names.label(it)));
+        Map<ConnectionSummary, ConnectionSummary> all = new TreeMap<>(ConnectionSummary.ORDER);
+        for (FlowCount flow : flows) {
+            FlowGroup group = flow.group();
+            ConnectionSummary.End server = end.apply(group.server());
+            IpAddress onNetwork =
+                    server.kind() == ConnectionSummary.Kind.NODE ? group.client() : group.server();
+            var summary =
+                    new ConnectionSummary(
+                            end.apply(group.client()),
+                            server,
+                            names.label(onNetwork).network(),
+                            group.protocolName(),
+                            group.port(),
+                            flow.refused(),
+                            flow.connections(),
+                            flow.bytes() == 0 ? null : flow.bytes());
+            all.merge(summary, summary, ConnectionSummaries::sum);
         }
-        IpAddress first = side.apply(flows.getFirst().group());
-        AddressNames.Label label = names.label(first);
+        return List.copyOf(all.values());
+    }
+
+    private static ConnectionSummary.End end(IpAddress address, AddressNames.Label label) {
+        NodeRef node = label.node();
         return new ConnectionSummary.End(
-                label.name(), label.kind(), first.toString(), List.copyOf(nodes));
+                label.name(),
+                label.kind(),
+                address.toString(),
+                node == null ? List.of() : List.of(node.name()));
+    }
+
+    /// The sums saturate, because another node may send any number.
+    private static ConnectionSummary sum(ConnectionSummary first, ConnectionSummary next) {
+        long bytes =
+                Objects.requireNonNullElse(first.bytes(), 0L)
+                        + Objects.requireNonNullElse(next.bytes(), 0L);
+        return new ConnectionSummary(
+                union(first.client(), next.client()),
+                union(first.server(), next.server()),
+                first.network(),
+                first.protocol(),
+                first.port(),
+                first.refused(),
+                Math.clamp((long) first.connections() + next.connections(), 0, Integer.MAX_VALUE),
+                bytes == 0 ? null : (bytes < 0 ? Long.MAX_VALUE : bytes));
+    }
+
+    /// Both ends keep the addresses of the first flow, so that `warren why` can repeat that flow.
+    private static ConnectionSummary.End union(
+            ConnectionSummary.End first, ConnectionSummary.End next) {
+        if (first.nodes().containsAll(next.nodes())) {
+            return first;
+        }
+        return new ConnectionSummary.End(
+                first.name(),
+                first.kind(),
+                first.address(),
+                Stream.concat(first.nodes().stream(), next.nodes().stream()).sorted().toList());
     }
 }

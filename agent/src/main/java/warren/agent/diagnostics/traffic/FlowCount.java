@@ -34,14 +34,8 @@ public record FlowCount(FlowGroup group, boolean refused, int connections, long 
         return new FlowCount(group, true, 0, 0);
     }
 
-    /// The sums saturate, because another node may send any number.
     FlowCount plus(FlowCount other) {
-        long sum = bytes + other.bytes;
-        return new FlowCount(
-                group,
-                refused,
-                Math.clamp((long) connections + other.connections, 0, Integer.MAX_VALUE),
-                sum < 0 ? Long.MAX_VALUE : sum);
+        return new FlowCount(group, refused, connections + other.connections, bytes + other.bytes);
     }
 
     public static String encode(List<FlowCount> all) {
