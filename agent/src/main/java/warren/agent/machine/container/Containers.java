@@ -30,7 +30,6 @@ import warren.cluster.node.Claim;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
-import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.cluster.node.WorkerLimits;
@@ -60,7 +59,7 @@ public final class Containers {
     private final Leases leases;
     private final RuleFile rules;
     private final Attacher attacher;
-    private final ClusterId cluster;
+    private final ContainerRoutes routes;
     private final OverlayNetwork network;
     private final AddressPlan plan;
     private final SortedMap<String, Container> attached = new ConcurrentSkipListMap<>();
@@ -69,7 +68,6 @@ public final class Containers {
 
     /// When an address was reserved, by the name of a container that is not attached yet.
     private final Map<String, Long> reserved = new HashMap<>();
-    private Predicate<ContainerNetwork> internal = _ -> false;
 
     private OptionalLong hostAddressDue = OptionalLong.empty();
 
@@ -85,7 +83,7 @@ public final class Containers {
         this.rules = new RuleFile(directory);
         this.store = new ContainerStore(directory, rules);
         this.attacher = attacher;
-        this.cluster = cluster;
+        this.routes = new ContainerRoutes(attacher, cluster, network);
         this.network = network;
         this.plan = store.loadPlan(network, self, random);
         plan.leaveRoomBelowClaims();
@@ -110,7 +108,7 @@ public final class Containers {
 
     /// Sets the test for networks without external access.
     public void treatAsInternal(Predicate<ContainerNetwork> test) {
-        internal = test;
+        routes.treatAsInternal(test);
     }
 
     /// See [AddressPlan#withhold].
@@ -463,29 +461,21 @@ public final class Containers {
                 rules.complete(new Container(name, names, netns, namespace, address, ifname)), mtu);
     }
 
-    /// Publishes the ports of an attached container, if this attachment has the container's default
-    /// route. Replies take that route, so its network must be the one that publishes the ports.
+    /// Publishes the ports of an attached container, subject to [ContainerRoutes#canPublish].
     ///
     /// @return the container as it is now
     public Container publish(Container container, List<PortMapping> ports) throws IOException {
-        if (!ports.isEmpty() && routesEgress(container)) {
+        if (!ports.isEmpty() && routes.canPublish(container)) {
             attached.computeIfPresent(container.name(), (_, it) -> it.withPorts(ports));
             save();
         }
         return Objects.requireNonNull(attached.get(container.name()));
     }
 
-    private boolean routesEgress(Container container) throws IOException {
-        ContainerLink link = attacher.link(container);
-        return link != null
-                && !internal.test(network.around(container.address()))
-                && link.routes().stream().anyMatch(it -> it.destination().length() == 0);
-    }
-
     private Container add(Container container, int mtu) throws IOException {
         try {
             attacher.detach(container); // the rollback of an earlier attempt may have failed
-            createLink(container, mtu);
+            routes.createLink(container, mtu);
             attached.put(container.name(), container);
             save();
         } catch (IOException e) {
@@ -499,16 +489,6 @@ public final class Containers {
                 container.name(),
                 container.address());
         return container;
-    }
-
-    private void createLink(Container container, int mtu) throws IOException {
-        List<IpPrefix> prefixes = network.around(container.address()).prefixes(cluster);
-        attacher.attach(
-                container,
-                NodeAddress.container(cluster, container.address()),
-                prefixes,
-                internal.test(network.around(container.address())),
-                mtu);
     }
 
     /// Identifies the namespace again, because it may have gone since the address was reserved. If
@@ -590,17 +570,8 @@ public final class Containers {
     /// attachments.
     private void handOverRoutes(Container detached) {
         for (Container heir : attached.values()) {
-            if (heir.sharesNamespaceWith(detached)) {
-                ContainerNetwork own = network.around(heir.address());
-                try {
-                    attacher.restoreRoutes(heir, own.prefixes(cluster), internal.test(own));
-                    if (!detached.ports().isEmpty() && routesEgress(heir)) {
-                        attached.computeIfPresent(
-                                heir.name(), (_, it) -> it.withPorts(detached.ports()));
-                    }
-                } catch (IOException e) { // its namespace is going away, or its link is down
-                    LOG.log(Level.DEBUG, "routes not restored reason={0}", e.getMessage());
-                }
+            if (heir.sharesNamespaceWith(detached) && routes.handOver(detached, heir)) {
+                attached.computeIfPresent(heir.name(), (_, it) -> it.withPorts(detached.ports()));
             }
         }
     }
@@ -641,7 +612,7 @@ public final class Containers {
 
     private void reattach(Container container, int mtu) {
         try {
-            createLink(container, mtu);
+            routes.createLink(container, mtu);
             LOG.log(Level.INFO, "container reattached name={0}", container.name());
         } catch (IOException e) {
             LOG.log(
