@@ -4,7 +4,6 @@ package warren.agent.diagnostics;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import warren.agent.base.config.Settings;
 import warren.agent.diagnostics.doctor.Doctor;
@@ -38,7 +37,6 @@ import warren.agent.membership.map.LiveMap;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.peer.PathLoop;
 import warren.agent.membership.websocket.EntryDialing;
-import warren.agent.naming.access.Admissions;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.access.RefusedFlows;
 import warren.agent.naming.names.Names;
@@ -77,7 +75,7 @@ public final class DiagnosticsFeature implements Feature {
             Names names,
             FastPathStep fastPath,
             DeviceChecks devices,
-            Supplier<Admissions> admissions,
+            RefusedFlows refusals,
             RuleProgress ruleProgress,
             DockerEngine docker,
             Function<NodeId, List<CancelledInvitation>> cancelledInvitations) {
@@ -90,7 +88,7 @@ public final class DiagnosticsFeature implements Feature {
                 new NodeMetrics(core, report, perPeer, new PathTraffic(), fastPath::vxlanBytes);
         var transport = new DiagnosticTransport(host, core.socket(), this::handle);
         var client = new DiagnosticClient(host, map, gossip, paths, transport);
-        var ownPorts = new PortInspector(host, map, names, admissions, core.hostPorts());
+        var ownPorts = new PortInspector(host, map, names, refusals.admissions(), core.hostPorts());
         var targets = new TargetResolver(map, gossip, names);
         var ports = new PortChecks(targets, client, ownPorts);
         this.ruleList = new RuleList(host, map, names, client);
@@ -109,11 +107,7 @@ public final class DiagnosticsFeature implements Feature {
         this.ping = new PathPing(host, map, report, client, targets);
         this.matrix = new PathMatrix(map, gossip, report, client, health);
         var joinPort = new JoinPortCheck(host, map, client);
-        this.traffic =
-                new TrafficFeature(
-                        client,
-                        new NetworkChoice(core, names),
-                        new RefusedFlows(map, core.filter(), admissions));
+        this.traffic = new TrafficFeature(client, new NetworkChoice(core, names), refusals);
         this.handler =
                 new DiagnosticHandler(
                         joinPort,

@@ -36,6 +36,7 @@ import warren.agent.naming.access.AccessControl;
 import warren.agent.naming.access.AdmissionGate;
 import warren.agent.naming.access.GrantExchange;
 import warren.agent.naming.access.GrantMessage;
+import warren.agent.naming.access.RefusedFlows;
 import warren.agent.naming.names.NamePublisher;
 import warren.agent.naming.names.Names;
 import warren.agent.naming.names.ServiceDirectory;
@@ -68,6 +69,7 @@ import warren.websocket.ProbePorts;
 /// with the steps of its passes.
 final class DataPlane implements Feature {
     final AccessControl access;
+    final RefusedFlows refusals;
     final WebSocketService webSockets;
     final PathLoop paths;
     final KeyRotation keyRotation;
@@ -100,6 +102,7 @@ final class DataPlane implements Feature {
         containers = loadContainers(core, attacher);
         RuntimeBackup backup = RuntimeBackup.in(config.runDirectory());
         access = new AccessControl(core.files().directory(), backup, core.self(), host.random());
+        refusals = new RefusedFlows(map, core.filter(), access::inForce);
         backup.protect(
                 core.files().directory(),
                 NodeFiles.NETWORK_RULES,

@@ -36,7 +36,6 @@ import warren.agent.membership.member.MemberListener;
 import warren.agent.membership.member.SecretRotator;
 import warren.agent.naming.access.AccessFeature;
 import warren.agent.naming.access.NetworkChoice;
-import warren.agent.naming.access.RefusedFlows;
 import warren.agent.naming.discovery.DiscoveryFeature;
 import warren.agent.node.rules.NetworkRuleFeature;
 import warren.agent.node.setup.RepeatedJoin;
@@ -111,11 +110,7 @@ final class NodeComponents {
         reconciler = dataPlane.reconciler;
 
         Attachments attachments = dataPlane.attachments;
-        events =
-                new EventFeature(
-                        core,
-                        dataPlane.names,
-                        new RefusedFlows(map, core.filter(), dataPlane.access::inForce));
+        events = new EventFeature(core, dataPlane.names, dataPlane.refusals);
         discovery = new DiscoveryFeature(core);
         docker = new DockerEngine(core, attachments, discovery.own());
         gossip.networks().onChange(docker::wake);
@@ -156,7 +151,7 @@ final class NodeComponents {
                         dataPlane.names,
                         dataPlane.fastPath,
                         devices.checks(),
-                        dataPlane.access::inForce,
+                        dataPlane.refusals,
                         dataPlane.ruleProgress,
                         docker,
                         joins.invitations::cancelledBy);

@@ -26,6 +26,7 @@ import warren.control.ConnectionSummary;
 import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.LimitedDeviceRequest;
+import warren.control.MissingNode;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
 import warren.net.IpAddress;
@@ -198,6 +199,41 @@ final class ConnectionsTest extends TrafficFixture {
 
         assertEquals(listed, report.connections().size());
         assertEquals(missing, report.missing().size());
+    }
+
+    @Test
+    void busyNodesShareTheLimitOfOneListAndEachStaysInIt() throws IOException {
+        List<DockerHost> busy =
+                List.of(
+                        second,
+                        hosts.join("c", admin),
+                        hosts.join("d", admin),
+                        hosts.join("e", admin));
+        for (int i = 0; i < busy.size(); i++) {
+            IpAddress scanner = run(busy.get(i), "scanner" + i);
+            IpAddress db = run(busy.get(i), "db" + i);
+            IntStream.rangeClosed(1, 16_000).forEach(it -> connect(scanner, db, UDP, it));
+        }
+
+        ConnectionReport report = report(null);
+        assertEquals(60_000, report.connections().size(), 4 * 40);
+        assertEquals(
+                4, report.connections().stream().map(ConnectionSummary::client).distinct().count());
+        assertEquals(MissingNode.Reason.INCOMPLETE, report.missing().getFirst().reason());
+    }
+
+    @Test
+    void aWorkerCannotEraseTheNameOfAnotherNodesFormerContainer() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress backup = run(second, "backup");
+        connect(backup, db, TCP, 5432);
+        second.docker.remove("backup");
+        hosts.pass(20);
+
+        forge(backup, "proxy");
+        forge(backup);
+
+        assertEquals(List.of("backup db:5432/tcp 1"), lines("db"));
     }
 
     @Test

@@ -29,6 +29,7 @@ import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Route;
 import warren.control.Routes;
+import warren.control.TrustRequest;
 import warren.net.IpAddress;
 
 /// `warren events`, with whole agents in memory.
@@ -246,6 +247,26 @@ final class EventsTest extends TrafficFixture {
         refuse(admin, one, admin.agent.nodeAddress(), 22);
         hosts.pass(10);
         assertEquals(List.of("b: refused web (ADDRESS) at a:22/tcp"), next(admin));
+    }
+
+    @Test
+    void aRefusalNamesNoCauseIfItsSenderMayUseVxlan() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress web = run(second, "web");
+        setRule("db", "none");
+        for (DockerHost each : List.of(admin, second)) {
+            each.agent
+                    .daemon()
+                    .call(Routes.CHANGE_TRUST, new TrustRequest("192.168.0.0/16", false));
+        }
+        hosts.pass(20);
+        skip();
+
+        refuse(admin, web, db, 5432);
+        hosts.pass(10);
+
+        assertEquals(
+                List.of("-: refused web (ADDRESS) at db:5432/tcp on network warren"), next(admin));
     }
 
     @Test

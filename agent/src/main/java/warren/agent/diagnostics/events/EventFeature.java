@@ -216,15 +216,20 @@ public final class EventFeature implements Feature {
 
     private List<Event> networkEvents(NetworkTable before, State after, Instant now) {
         Instant since = log.since();
-        boolean isCatchingUp = since != null && now.isBefore(since.plus(NETWORKS_CATCH_UP));
+        long firstVersion =
+                since != null && now.isBefore(since.plus(NETWORKS_CATCH_UP))
+                        ? since.toEpochMilli()
+                        : Long.MIN_VALUE;
         List<Event> all = new ArrayList<>();
         for (NetworkEntry entry : after.networks.entries()) {
             Event event =
                     NetworkEvents.of(before.get(entry.key()), entry, core.cluster().network(), now);
-            if (event != null && core.gossip().networks().hasWritten(entry)) {
+            if (event == null) {
+                continue;
+            }
+            if (core.gossip().networks().hasWritten(entry)) {
                 all.add(event.causedBy(after.map.ref(core.self())));
-            } else if (event != null
-                    && !(isCatchingUp && since != null && entry.version() < since.toEpochMilli())) {
+            } else if (entry.version() >= firstVersion) {
                 all.add(event);
             }
         }

@@ -45,6 +45,7 @@ final class EventList {
     /// By their source. The sources are in the order of their first events.
     private final Map<Topic, Map<String, List<Entry>>> entries = new EnumMap<>(Topic.class);
 
+    private int size;
     private long added;
     private long dropped;
 
@@ -65,13 +66,9 @@ final class EventList {
         entries.computeIfAbsent(topic, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(source, _ -> new ArrayList<>())
                 .add(entry);
-        if (size() > CAPACITY) {
+        if (++size > CAPACITY) {
             dropOne(entry.time.minus(MAX_AGE));
         }
-    }
-
-    private int size() {
-        return entries.values().stream().mapToInt(EventList::size).sum();
     }
 
     private static int size(Map<String, List<Entry>> ofTopic) {
@@ -99,6 +96,7 @@ final class EventList {
             chosen.remove(chosen.size() / 2);
         }
         entries.values().forEach(it -> it.values().removeIf(List::isEmpty));
+        size--;
         dropped++;
     }
 

@@ -2,6 +2,7 @@
 package warren.agent.diagnostics.traffic;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +15,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.firewall.FlowGroup;
-import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.AddressNames;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.OverlayNetwork;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
 import warren.control.RefusedException;
@@ -38,36 +39,17 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         AddressNames names = choice.names().addresses();
         boolean isAll = name.equals(AppliedRule.DEFAULT);
         ContainerNetwork only = network != null || isAll ? choice.parse(network) : null;
-        NetworkMap map = choice.core().map().get();
         List<IpAddress> servers =
-                (isAll ? names.known().all() : names.known().find(name))
-                        .stream()
-                                .filter(it -> names.label(it).kind() != ConnectionSummary.Kind.NODE)
-                                .filter(
-                                        it ->
-                                                only == null
-                                                        || only.equals(
-                                                                map.cluster().network().around(it)))
-                                .toList();
+                containersOn(only, isAll ? names.known().all() : names.known().find(name), names);
         if (servers.isEmpty() && !isAll) {
             throw names.known().unknown(name).refusal();
         }
-
-        Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
-        // A device has no table, so its clients' nodes have to be asked.
-        boolean hasDevice =
-                servers.stream()
-                        .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE);
-        TrafficSurvey.Result seen =
-                hasDevice
-                        ? survey.run(survey.allNodes(), null)
-                        : survey.run(tables.keySet(), tables);
+        TrafficSurvey.Result seen = trafficOf(servers, names);
         Map<IpAddress, List<FlowCount>> inbound =
                 seen.flows().stream()
                         .filter(it -> !isFromOwnHost(it.group(), names))
                         .filter(it -> it.refused() || isBelieved(it.group(), seen, names))
                         .collect(Collectors.groupingBy(it -> it.group().server()));
-
         List<ClientReport.Server> all =
                 isAll
                         ? wholeNetwork(
@@ -75,17 +57,47 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                                 servers,
                                 inbound,
                                 names)
-                        : servers.stream()
-                                .collect(
-                                        Collectors.groupingBy(
-                                                it -> names.label(it).network(),
-                                                TreeMap::new,
-                                                Collectors.toList()))
-                                .entrySet()
-                                .stream()
-                                .map(it -> server(name, it.getKey(), it.getValue(), inbound, names))
-                                .toList();
+                        : perNetwork(name, servers, inbound, names);
         return new ClientReport(all, seen.missing());
+    }
+
+    /// @param network null for all networks
+    private List<IpAddress> containersOn(
+            @Nullable ContainerNetwork network,
+            Collection<IpAddress> addresses,
+            AddressNames names) {
+        OverlayNetwork overlay = choice.core().cluster().network();
+        return addresses.stream()
+                .filter(it -> names.label(it).kind() != ConnectionSummary.Kind.NODE)
+                .filter(it -> network == null || network.equals(overlay.around(it)))
+                .toList();
+    }
+
+    private TrafficSurvey.Result trafficOf(List<IpAddress> servers, AddressNames names) {
+        // A device has no table, so its clients' nodes have to be asked.
+        if (servers.stream()
+                .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE)) {
+            return survey.run(survey.allNodes(), null);
+        }
+        Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
+        return survey.run(tables.keySet(), tables);
+    }
+
+    private static List<ClientReport.Server> perNetwork(
+            String name,
+            List<IpAddress> servers,
+            Map<IpAddress, List<FlowCount>> inbound,
+            AddressNames names) {
+        Map<String, List<IpAddress>> byNetwork =
+                servers.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        it -> names.label(it).network(),
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        return byNetwork.entrySet().stream()
+                .map(it -> server(name, it.getKey(), it.getValue(), inbound, names))
+                .toList();
     }
 
     /// A worker must not write itself into a rule by claiming to be a client. Only a device has no

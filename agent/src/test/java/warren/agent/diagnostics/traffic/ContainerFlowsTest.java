@@ -2,6 +2,7 @@
 package warren.agent.diagnostics.traffic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -12,8 +13,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import warren.agent.machine.container.Container;
+import warren.agent.machine.container.ContainerNames;
+import warren.agent.machine.host.Host;
+import warren.agent.machine.host.LinuxHost;
+import warren.agent.machine.tunnel.FakeTunnel;
 import warren.lab.Machine;
 import warren.lab.Namespaces;
 import warren.linux.conntrack.Flow;
@@ -63,5 +70,25 @@ final class ContainerFlowsTest {
 
         assertEquals(expected, Set.copyOf(listed));
         assertEquals(count, listed.size());
+    }
+
+    @Tag("root")
+    @Test
+    void aContainerThatTracksNothingIsNotTakenForIdle() throws IOException {
+        try (var namespace = warren.linux.testing.Namespaces.createUnnamed()) {
+            var container =
+                    new Container(
+                            "web",
+                            ContainerNames.of("web"),
+                            namespace.path(),
+                            namespace.id(),
+                            IpAddress.parse("10.100.0.2"),
+                            Container.INTERFACE);
+            Host host = new LinuxHost(new FakeTunnel());
+            assertEquals(
+                    "the container does not track its connections",
+                    assertThrows(IOException.class, () -> host.scanConntrack(container, _ -> {}))
+                            .getMessage());
+        }
     }
 }

@@ -145,6 +145,20 @@ final class PodmanNetavarkTest {
         awaitReply(node.machine(), "127.0.0.1:9090", " 80");
         assertEquals("", get(peer.machine(), "[fd09::1]:81"));
         assertEquals("", get(peer.machine(), "10.9.0.1:9090"));
+
+        // A neighbour can put the loopback address into its packets.
+        peer.machine()
+                .sh(
+                        """
+                        nft -f - <<'END'
+                        table ip loopback {
+                          chain out { type filter hook postrouting priority 200; tcp dport 9090 ip daddr set 127.0.0.1; }
+                          chain in { type filter hook prerouting priority -400; tcp sport 9090 ip saddr set 10.9.0.1; }
+                        }
+                        END""");
+        String reply = get(peer.machine(), "10.9.0.1:9090");
+        peer.machine().sh("nft delete table ip loopback");
+        assertEquals("", reply);
     }
 
     @Test
