@@ -6,6 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import warren.cluster.node.NamedAddress;
 
 /// What DNS needs to know about one attachment of a container, as its engine reports it.
@@ -68,6 +70,30 @@ public record ContainerNames(
             }
         }
         return List.copyOf(names);
+    }
+
+    /// The Compose service for which `docker compose run` has created this container; otherwise
+    /// null. Access rules know the container by that name, although DNS does not. The container's
+    /// name must confirm the labels, because labels can come from an image.
+    public @Nullable String oneOffService() {
+        String name = NamedAddress.ofTitle(title);
+        String service = project.service();
+        boolean isOneOff =
+                Stream.of("-", "_")
+                        .anyMatch(
+                                it ->
+                                        name.startsWith(
+                                                String.join(
+                                                        it, project.name(), service, "run", "")));
+        return isOneOff && !service.isEmpty() ? service : null;
+    }
+
+    /// The names by which access rules know the container.
+    public List<String> ruleNames() {
+        String service = oneOffService();
+        return service == null
+                ? dnsNames()
+                : Stream.concat(dnsNames().stream(), Stream.of(service)).distinct().toList();
     }
 
     /// Whether the text has at most 253 characters, in labels of 1 to 63 (RFC 1035 section 2.3.4).

@@ -65,7 +65,7 @@ public record NetworkRules(
         /// A rule can name a container in the same ways as a rule's entry can.
         private List<AppliedRule> rulesFor(ContainerNames names) {
             List<String> spellings = new ArrayList<>();
-            for (String each : names.dnsNames()) {
+            for (String each : names.ruleNames()) {
                 spellings.add(each);
                 spellings.add(each + "." + name);
             }

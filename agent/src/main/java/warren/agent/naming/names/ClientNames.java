@@ -19,7 +19,7 @@ public final class ClientNames {
     }
 
     public static List<String> of(ContainerNames names) {
-        return NameEncoding.keys(names);
+        return names.ruleNames().stream().map(NameEncoding::key).toList();
     }
 
     /// Those of this node's containers and devices, except ones with an address conflict.

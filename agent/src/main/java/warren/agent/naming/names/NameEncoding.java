@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Availability;
 import warren.agent.machine.container.Container;
-import warren.agent.machine.container.ContainerNames;
 import warren.agent.machine.container.Readiness;
 import warren.cluster.node.NamedAddress;
 import warren.control.text.NameHash;
@@ -64,6 +63,7 @@ final class NameEncoding {
 
     private static final String WITHHELD = ".x" + RESERVED;
 
+    private static final String ONLY_IN_RULES = ".c" + RESERVED;
     private static final int SHORT_ID_LENGTH = 12;
 
     /// The greatest is usually the container's own name, which then needs no marker.
@@ -77,7 +77,9 @@ final class NameEncoding {
     /// @param withheld the [ContainerNames#dnsNames] that must not lead to the container
     static List<NamedAddress> encode(Container container, Set<String> withheld) {
         String title = NamedAddress.ofTitle(container.title());
-        List<String> names = new ArrayList<>(keys(container.names()));
+        List<String> names =
+                new ArrayList<>(
+                        container.names().dnsNames().stream().map(NameEncoding::key).toList());
         if (names.contains(title) && !title.equals(title(names))) {
             names.add(titleMarker(title));
         }
@@ -86,6 +88,10 @@ final class NameEncoding {
         names.replaceAll(it -> withheldKeys.contains(it) ? withheld(it) : it);
         Optional.ofNullable(ServiceMarker.encode(container.names().project(), names))
                 .ifPresent(names::add);
+        String service = container.names().oneOffService();
+        if (service != null && !container.names().dnsNames().contains(service)) {
+            names.add(onlyInRules(key(service)));
+        }
         if (container.isExposed()) {
             names.addAll(List.of(EXPOSED, IPV4_ONLY));
         }
@@ -106,11 +112,6 @@ final class NameEncoding {
             availability.shares().forEach(share -> names.add(ShareMarker.encode(share)));
         }
         return names.stream().map(name -> new NamedAddress(name, container.address())).toList();
-    }
-
-    /// The [#key]s of a container's name and aliases.
-    static List<String> keys(ContainerNames names) {
-        return names.dnsNames().stream().map(NameEncoding::key).toList();
     }
 
     /// When a node has more names than gossip carries, it omits those with the highest number.
@@ -149,10 +150,33 @@ final class NameEncoding {
     ///
     /// @param key see [#key]
     static String withheld(String key) {
-        String marker = key + WITHHELD;
+        return marker(key, WITHHELD);
+    }
+
+    /// What a container publishes for a name that only access rules know it by.
+    ///
+    /// @param key see [#key]
+    static String onlyInRules(String key) {
+        return marker(key, ONLY_IN_RULES);
+    }
+
+    private static String marker(String key, String suffix) {
+        String marker = key + suffix;
         return marker.length() <= NamedAddress.MAX_LENGTH
                 ? marker
-                : NameHash.of(key, 12) + RESERVED + WITHHELD;
+                : NameHash.of(key, 12) + RESERVED + suffix;
+    }
+
+    /// Every form in which a container may publish a name that access rules know it by.
+    static List<String> formsInRules(String key) {
+        return List.of(key, withheld(key), onlyInRules(key));
+    }
+
+    /// The inverse of [#onlyInRules]; any other name stays as it is.
+    static String withoutRulesMarker(String name) {
+        return name.endsWith(ONLY_IN_RULES)
+                ? name.substring(0, name.length() - ONLY_IN_RULES.length())
+                : name;
     }
 
     /// Marks a container that is under the rule of a name that it has lost.

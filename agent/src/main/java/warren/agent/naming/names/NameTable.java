@@ -255,9 +255,10 @@ final class NameTable {
     }
 
     /// The containers and devices with a [NameEncoding#key], whatever their health, and even if the
-    /// name is withheld from them.
+    /// name does not lead to them in DNS.
     synchronized List<IpAddress> all(String key, Predicate<ContainerNetwork> networks) {
-        return withWithheld(key).stream()
+        return NameEncoding.formsInRules(key).stream()
+                .flatMap(it -> entries(it).stream())
                 .filter(it -> counts(it, networks) && !isNode(it, key))
                 .map(Entry::address)
                 .toList();

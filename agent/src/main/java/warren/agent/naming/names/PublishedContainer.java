@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +49,11 @@ public record PublishedContainer(IpAddress address, List<String> names) {
                 .toList();
     }
 
-    /// Whether the container has a name, even if that name is withheld from it.
+    /// Whether the container has a name, even if that name does not lead to it in DNS.
     ///
     /// @param key see [NameEncoding#key]
     boolean has(String key) {
-        return names.contains(key) || names.contains(NameEncoding.withheld(key));
+        return !Collections.disjoint(names, NameEncoding.formsInRules(key));
     }
 
     /// The names that lead to the container, without those that gossip carries only as a hash.
@@ -123,6 +124,7 @@ public record PublishedContainer(IpAddress address, List<String> names) {
     @Nullable String serviceName() {
         String hash = service().name();
         return withWithheld().stream()
+                .map(NameEncoding::withoutRulesMarker)
                 .filter(it -> ServiceId.hash(it).equals(hash))
                 .findFirst()
                 .orElse(null);

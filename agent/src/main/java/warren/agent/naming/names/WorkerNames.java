@@ -136,8 +136,7 @@ final class WorkerNames {
         Set<String> allowed = new HashSet<>(HARMLESS);
         Set<String> claimKeys = new HashSet<>();
         for (String name : limits.names()) {
-            allowed.add(NameEncoding.key(name));
-            allowed.add(NameEncoding.withheld(NameEncoding.key(name)));
+            allowed.addAll(NameEncoding.formsInRules(NameEncoding.key(name)));
             claimKeys.add(NameClaim.key(name));
         }
         List<NamedAddress> visible = new ArrayList<>();
