@@ -21,6 +21,10 @@ final class Table {
     /// A cell wraps only between these parts: words, the items of a list, and code in backticks.
     private static final Pattern PART = Pattern.compile("(?:`[^`]*+`|[^ ,])++,* *|[ ,]+");
 
+    /// If those parts are too wide, long names also wrap after a hyphen or underscore.
+    private static final Pattern SHORT_PART =
+            Pattern.compile("(?:`[^`]*+`|[^ ,_-])++[_-]*,* *|[ ,_-]+");
+
     private final List<String> headers;
     private final List<Boolean> rightAligned;
     private final List<List<String>> rows = new ArrayList<>();
@@ -61,16 +65,17 @@ final class Table {
     /// Wraps the widest columns until the table fits, or until only single words are left.
     void print(ReportText report) {
         int[] widths = widths();
-        int excess =
-                Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - report.columns();
+        int excess = excess(widths, report);
+        Pattern part =
+                excess > 0 && excess(leastWidths(widths, PART), report) > 0 ? SHORT_PART : PART;
         if (excess > 0) {
-            narrow(widths, excess);
+            narrow(widths, leastWidths(widths, part), excess);
         }
         StringBuilder text = new StringBuilder();
         appendLine(text, headers, widths);
         for (List<String> row : rows) {
             if (excess > 0) {
-                appendWrapped(text, row, widths);
+                appendWrapped(text, row, widths, part);
             } else {
                 appendLine(text, row, widths);
             }
@@ -78,10 +83,14 @@ final class Table {
         report.out().print(text); // at once, because the stream flushes after each line
     }
 
-    private void appendWrapped(StringBuilder text, List<String> row, int[] widths) {
+    private static int excess(int[] widths, ReportText report) {
+        return Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - report.columns();
+    }
+
+    private void appendWrapped(StringBuilder text, List<String> row, int[] widths, Pattern part) {
         List<List<String>> cells =
                 IntStream.range(0, widths.length)
-                        .mapToObj(it -> wrap(row.get(it), widths[it]))
+                        .mapToObj(it -> wrap(row.get(it), widths[it], part))
                         .toList();
         int height = cells.stream().mapToInt(List::size).max().orElse(0);
         for (int line = 0; line < height; line++) {
@@ -93,11 +102,13 @@ final class Table {
         }
     }
 
-    private void narrow(int[] widths, int excess) {
-        int[] least =
-                IntStream.range(0, widths.length)
-                        .map(it -> rightAligned.get(it) ? widths[it] : longestPart(it))
-                        .toArray();
+    private int[] leastWidths(int[] widths, Pattern part) {
+        return IntStream.range(0, widths.length)
+                .map(it -> rightAligned.get(it) ? widths[it] : longestPart(it, part))
+                .toArray();
+    }
+
+    private static void narrow(int[] widths, int[] least, int excess) {
         for (int step = 0; step < excess; step++) {
             IntStream.range(0, widths.length)
                     .filter(it -> widths[it] > least[it])
@@ -107,19 +118,19 @@ final class Table {
         }
     }
 
-    private int longestPart(int column) {
+    private int longestPart(int column, Pattern part) {
         return rows.stream()
-                .flatMap(row -> parts(row.get(column)).stream())
+                .flatMap(row -> parts(row.get(column), part).stream())
                 .mapToInt(it -> it.stripTrailing().length())
                 .reduce(headers.get(column).length(), Math::max);
     }
 
-    private static List<String> wrap(String cell, int width) {
-        return cell.length() <= width ? List.of(cell) : ReportText.wrap(parts(cell), width);
+    private static List<String> wrap(String cell, int width, Pattern part) {
+        return cell.length() <= width ? List.of(cell) : ReportText.wrap(parts(cell, part), width);
     }
 
-    private static List<String> parts(String cell) {
-        return PART.matcher(cell).results().map(MatchResult::group).toList();
+    private static List<String> parts(String cell, Pattern part) {
+        return part.matcher(cell).results().map(MatchResult::group).toList();
     }
 
     private int[] widths() {

@@ -192,7 +192,7 @@ final class StatusTextTest {
     }
 
     @Test
-    void aWideTableWrapsItsListsAndKeepsItsNamesWhole() {
+    void aWideTableWrapsItsListsBeforeItsNames() {
         Table table = new Table("CONTAINER", ">SIZE", "ALIASES", "ALLOW");
         table.add(
                 "a-long-container-name",
@@ -210,9 +210,15 @@ final class StatusTextTest {
                 web                        0 B  -            *
                 """,
                 printed(out -> table.print(new ReportText(out.out(), 56))));
-        assertTrue(
-                printed(out -> table.print(new ReportText(out.out(), 1)))
-                        .contains("a-long-container-name  1.5 KiB  db,       web:5432,\n"));
+        assertEquals(
+                """
+                CONTAINER      SIZE  ALIASES   ALLOW
+                a-long-     1.5 KiB  db,       web:5432,
+                container-           primary,  backup,
+                name                 postgres  *:9187
+                web             0 B  -         *
+                """,
+                printed(out -> table.print(new ReportText(out.out(), 40))));
     }
 
     @Test
