@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import warren.control.AccessRequest;
+import warren.control.ClientReport;
 import warren.control.Routes;
 
 /// `warren access suggest`: watches a name's clients, and prints the commands that admit them.
@@ -24,12 +25,13 @@ final class SuggestCommand {
                         arguments.value(Option.NETWORK));
         Duration period = arguments.duration(FOR, Duration.ofMinutes(1), Duration.ofDays(31));
         long startNanos = System.nanoTime();
-        var rules = new SuggestedRules();
-        rules.add(console.agent().call(Routes.RECENT_CLIENTS, request));
+        ClientReport first = console.agent().call(Routes.RECENT_CLIENTS, request);
+        var rules = new SuggestedRules(console.agent().call(Routes.RULES));
+        rules.add(first);
         console.errors()
                 .paragraph(
                         "",
-                        "Watching for %s. Use every feature of the application meanwhile, because a client that stays silent is left out. Ctrl-C ends the watch early."
+                        "Watching for %s. Use every feature of the application meanwhile, because a client that stays silent is left out. Rules do not protect published ports. Ctrl-C ends the watch early."
                                 .formatted(Quantity.age(period.toSeconds())));
         try (var _ =
                 new Interruption(

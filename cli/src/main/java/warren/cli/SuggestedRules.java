@@ -4,6 +4,7 @@ package warren.cli;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,34 +13,50 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
+import warren.control.ContainerRule;
 import warren.control.Diagnosis;
 import warren.control.MissingNode;
-import warren.control.text.NameList;
 import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 
 /// Collects the clients that `warren access suggest` sees, and writes the commands that admit them.
 /// Thread-safe, because Ctrl-C prints the result from another thread.
 final class SuggestedRules {
-    private static final String DEFAULT = "*";
+    static final String DEFAULT = "*";
 
-    private static final int NAMES_SHOWN = 10;
+    record Subject(String network, String name) {
+        boolean isDefault() {
+            return name.equals(DEFAULT);
+        }
+    }
 
-    private record Subject(String network, String name) {}
-
-    private static final class Seen {
+    /// The union of the [ClientReport.Server]s of one subject.
+    static final class Seen {
         final Set<ClientReport.Entry> entries = new HashSet<>();
+        final Set<ConnectionSummary.End> containers = new LinkedHashSet<>();
         final Set<String> alsoAdmitted = new TreeSet<>();
         final CollectedConnections unnamed = new CollectedConnections();
         final CollectedConnections refused = new CollectedConnections();
+
+        /// Whether the rule would refuse a connection of a client that is still there.
+        boolean cutsOff() {
+            return unnamed.list().stream()
+                    .anyMatch(
+                            it ->
+                                    it.port() != 0
+                                            && it.client().kind()
+                                                    != ConnectionSummary.Kind.UNKNOWN);
+        }
     }
 
     /// The rule for `*` comes last, because it closes every server that has no rule yet.
     private final Map<Subject, Seen> servers =
             new TreeMap<>(
                     Comparator.comparing(Subject::network)
-                            .thenComparing(it -> it.name.equals(DEFAULT))
+                            .thenComparing(Subject::isDefault)
                             .thenComparing(Subject::name));
+
+    private final RuleWarnings ruleWarnings;
 
     private final Set<MissingNode> missing = new HashSet<>();
 
@@ -48,11 +65,17 @@ final class SuggestedRules {
 
     private boolean hasFailed;
 
+    /// @param inForce the containers' rules at the start of the watch
+    SuggestedRules(List<ContainerRule> inForce) {
+        ruleWarnings = new RuleWarnings(inForce, servers);
+    }
+
     synchronized void add(ClientReport report) {
         for (ClientReport.Server server : report.servers()) {
             Seen seen =
                     servers.computeIfAbsent(
                             new Subject(server.network(), server.name()), _ -> new Seen());
+            seen.containers.addAll(server.containers());
             seen.entries.addAll(server.entries());
             seen.alsoAdmitted.addAll(server.alsoAdmitted());
             seen.unnamed.add(server.unnamed());
@@ -101,7 +124,21 @@ final class SuggestedRules {
         }
         // If a server's rule is refused, the rule for `*` must not close that server.
         console.out().println(String.join(" &&\n", commands));
-        return warn(console) ? Exit.FAILED : Exit.DONE;
+        console.printWarnings(gaps());
+        console.printWarnings(ruleWarnings.list());
+        if (servers.values().stream().anyMatch(Seen::cutsOff)) {
+            console.printError("these rules would refuse some of the connections that were seen");
+            return Exit.FAILED;
+        }
+        return Exit.DONE;
+    }
+
+    private List<String> gaps() {
+        List<String> all = new ArrayList<>(ConnectionsCommand.describe(missing));
+        if (hasFailed) {
+            all.add("this node's agent gave no list");
+        }
+        return all.stream().map(it -> "at times " + it + ", so clients may be missing").toList();
     }
 
     private static String command(Subject subject, String rule) {
@@ -110,73 +147,6 @@ final class SuggestedRules {
                         ShellText.quote(subject.name),
                         ShellText.quote(rule),
                         ShellText.quote(subject.network));
-    }
-
-    /// Returns whether the commands would refuse a connection that was seen.
-    private boolean warn(Console console) {
-        List<String> warnings = new ArrayList<>();
-        ConnectionsCommand.describe(missing)
-                .forEach(it -> warnings.add("at times " + it + ", so clients may be missing"));
-        if (hasFailed) {
-            warnings.add("at times this node's agent gave no list, so clients may be missing");
-        }
-        boolean cutsOff = false;
-        for (var server : servers.entrySet()) {
-            String name = server.getKey().name;
-            Seen seen = server.getValue();
-            if (seen.entries.isEmpty() && !name.equals(DEFAULT)) {
-                warnings.add(
-                        "no client that a rule can name has connected to "
-                                + name
-                                + ", so its rule admits nothing");
-            }
-            if (!seen.alsoAdmitted.isEmpty()) {
-                warnings.add(
-                        "the rule for %s may also admit other containers that have a client's name: %s"
-                                .formatted(name, NameList.of(seen.alsoAdmitted, NAMES_SHOWN)));
-            }
-            for (ConnectionSummary each : seen.unnamed.list()) {
-                warnings.add(whyNotAdmitted(each, name.equals(DEFAULT)));
-                cutsOff |=
-                        each.port() != 0 && each.client().kind() != ConnectionSummary.Kind.UNKNOWN;
-            }
-            seen.refused
-                    .list()
-                    .forEach(
-                            it ->
-                                    warnings.add(
-                                            "%s was refused at %s, and stays refused"
-                                                    .formatted(
-                                                            ConnectionsCommand.title(it.client()),
-                                                            destination(it))));
-        }
-        console.printWarnings(warnings);
-        if (cutsOff) {
-            console.printError("these rules would refuse some of the connections that were seen");
-        }
-        return cutsOff;
-    }
-
-    private static String whyNotAdmitted(ConnectionSummary seen, boolean isServerUnnamed) {
-        String client = ConnectionsCommand.title(seen.client());
-        if (isServerUnnamed) {
-            return "%s has connected to %s, which has no name that a rule can use. If that is on a worker, list its name in the worker's invitation"
-                    .formatted(client, destination(seen));
-        }
-        if (seen.client().kind() == ConnectionSummary.Kind.UNKNOWN) {
-            return "%s has connected to %s, but is gone, and its name is unknown. If it was a job that runs again, add its name"
-                    .formatted(client, destination(seen));
-        }
-        if (seen.port() == 0) {
-            return "%s has sent pings or other traffic without a port to %s, which only an entry without a port admits"
-                    .formatted(client, seen.server().name());
-        }
-        return "%s has connected to %s, but a rule cannot name that client. Only the entry *:%s admits it"
-                .formatted(client, destination(seen), seen.portText());
-    }
-
-    private static String destination(ConnectionSummary seen) {
-        return seen.server().name() + (seen.port() == 0 ? "" : ":" + seen.portText());
     }
 
     /// A short rule that admits exactly these entries.

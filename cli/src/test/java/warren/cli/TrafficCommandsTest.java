@@ -22,6 +22,7 @@ import warren.cluster.network.NetworkEntry;
 import warren.control.ClientReport;
 import warren.control.ConnectionReport;
 import warren.control.ConnectionSummary;
+import warren.control.ContainerRule;
 import warren.control.Event;
 import warren.control.EventReport;
 import warren.control.MissingNode;
@@ -51,6 +52,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         return new ClientReport.Server(
                 name,
                 "backend",
+                List.of(),
                 Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
                 List.of(),
                 unnamed,
@@ -68,7 +70,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
     }
 
     private int print(ClientReport... reports) {
-        var rules = new SuggestedRules();
+        var rules = new SuggestedRules(List.of());
         List.of(reports).forEach(rules::add);
         return rules.print(FakeAgent.console(socket, out, err));
     }
@@ -117,6 +119,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
 
     @Test
     void suggestPrintsOnlyTheCommandAndChangesNothing() {
+        agent.answer("/v1/rules", 200, "[]");
         agent.answer(
                 "/v1/access/clients",
                 200,
@@ -128,7 +131,10 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 run(Exit.DONE, "access suggest db --for 1s"));
         assertTrue(
                 agent.requests().stream()
-                        .allMatch(it -> it.startsWith("POST /v1/access/clients ")));
+                        .allMatch(
+                                it ->
+                                        it.startsWith("POST /v1/access/clients ")
+                                                || it.startsWith("GET ")));
         run(Exit.USAGE, "access suggest db --for soon");
         run(Exit.USAGE, "access set db web --for 1m");
     }
@@ -288,6 +294,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 new ClientReport.Server(
                         "db",
                         "backend",
+                        List.of(),
                         List.of(entry("proxy:80/tcp")),
                         List.of("proxy.blog"),
                         List.of(gone),
@@ -297,5 +304,74 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         assertTrue(
                 err.toString(UTF_8).matches("(?s).*may also admit .* proxy.blog\\n.* is gone.*"),
                 () -> err.toString(UTF_8));
+    }
+
+    @Test
+    void theRulesThatAreReplacedOrStayAreWarnings() {
+        List<ConnectionSummary.End> ends =
+                Stream.of("db", "cache", "open", "idle")
+                        .map(
+                                it ->
+                                        new ConnectionSummary.End(
+                                                it,
+                                                ConnectionSummary.Kind.CONTAINER,
+                                                "at " + it,
+                                                List.of()))
+                        .toList();
+        var rules =
+                new SuggestedRules(
+                        List.of(
+                                new ContainerRule(
+                                        "", "at db", "backup:5432, web:5432", List.of("db")),
+                                new ContainerRule(
+                                        "", "at cache", "web:80/tcp, web:88/tcp", List.of()),
+                                new ContainerRule("", "at open", "*", List.of()),
+                                new ContainerRule("", "at idle", "*:9100", List.of("*"))));
+        rules.add(
+                new ClientReport(
+                        List.of(
+                                server(
+                                        "db",
+                                        "backend",
+                                        ends.subList(0, 1),
+                                        "web:5432/tcp",
+                                        "happy_turing:5432/tcp",
+                                        "ftp:41177/tcp"),
+                                server(
+                                        "cache",
+                                        "backend",
+                                        ends.subList(1, 2),
+                                        "web:80/tcp",
+                                        "web:88/tcp"),
+                                server("*", "backend", ends),
+                                server("*", "quiet", List.of())),
+                        List.of()));
+
+        assertEquals(Exit.DONE, rules.print(FakeAgent.console(socket, out, err)));
+        assertEquals(
+                """
+                warning: this replaces the rule `backup:5432, web:5432` of db; check that it has no client that was silent
+                warning: the rule for db names happy_turing. If Docker has generated that name, give the client a name or alias that its next container has too
+                warning: ftp has used a port of db that may differ next time, as with FTP or a late UDP reply. If so, admit ftp without a port, and check whether db also connects to ftp
+                warning: this replaces the rule `*:9100` of idle; check that it has no client that was silent
+                warning: the rule `*` of open stays in force, although no client was seen
+                warning: no connection to a named server was seen on network quiet, so its rule admits nothing
+                """,
+                err.toString(UTF_8));
+    }
+
+    private static ClientReport.Server server(
+            String name,
+            String network,
+            List<ConnectionSummary.End> containers,
+            String... entries) {
+        return new ClientReport.Server(
+                name,
+                network,
+                containers,
+                Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
+                List.of(),
+                List.of(),
+                List.of());
     }
 }

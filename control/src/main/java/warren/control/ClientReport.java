@@ -2,14 +2,19 @@
 package warren.control;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The recent clients of the servers that `warren access suggest` watches.
 ///
 /// @param missing only nodes that run one of the servers
 public record ClientReport(List<Server> servers, List<MissingNode> missing) implements Message {
+    /// What Docker calls a container without `--name`, such as `happy_turing`.
+    public static final Pattern GENERATED_NAME = Pattern.compile("[a-z]+_[a-z]+[0-9]?");
+
     /// What a rule for one name on one network would have to admit.
     ///
     /// @param name `*` stands for the servers whose name is unknown
+    /// @param containers those that have the name; for `*`, all containers of the network
     /// @param alsoAdmitted the names of the containers that were not seen, but share the name of an
     ///     [Entry]
     /// @param unnamed the traffic that no [Entry] can admit
@@ -17,6 +22,7 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     public record Server(
             String name,
             String network,
+            List<ConnectionSummary.End> containers,
             List<Entry> entries,
             List<String> alsoAdmitted,
             List<ConnectionSummary> unnamed,

@@ -7,7 +7,9 @@ import static warren.agent.node.Workers.assertRefused;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +31,7 @@ import warren.control.LimitedDeviceRequest;
 import warren.control.MissingNode;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
+import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
 
 /// `warren connections`, and the traffic behind `warren access suggest`.
@@ -164,7 +167,9 @@ final class ConnectionsTest extends TrafficFixture {
         refuse(second, laptop, IpAddress.parse("192.168.1.2"), 22);
 
         assertEquals(List.of("laptop b:22/tcp refused", "laptop db:5432/tcp 1"), lines("laptop"));
-        assertEquals(List.of("a db:9187/tcp 1"), lines("a"));
+        assertEquals(
+                List.of("a db:9187/tcp 1", "laptop b:22/tcp refused", "laptop db:5432/tcp 1"),
+                lines("a"));
         assertEquals(
                 ConnectionSummary.Kind.DEVICE,
                 report("laptop").connections().getFirst().client().kind());
@@ -407,5 +412,85 @@ final class ConnectionsTest extends TrafficFixture {
         refuse(admin, guest, db, 22);
 
         assertEquals(List.of("guest db:22/tcp refused"), lines((String) null));
+    }
+
+    @Test
+    void theSuggestedRuleAdmitsTheNextRunOfAComposeJob() throws IOException {
+        IpAddress db = second.up("shop-db-1", true);
+        connect(composeRun(admin, "job", "shop-job-run-380c3362dd02"), db, TCP, 5432);
+        connect(composeRun(worker, "proxy", "shop-proxy-run-480c3362dd02"), db, TCP, 5432);
+        assertEquals(List.of("job:5432/tcp", "proxy:5432/tcp"), entries("db"));
+        admin.docker.remove("shop-job-run-380c3362dd02");
+        worker.docker.remove("shop-proxy-run-480c3362dd02");
+
+        setRule("db", "job:5432/tcp,proxy:5432/tcp");
+        Set<IpAddress> next =
+                Set.of(
+                        composeRun(admin, "job", "shop-job-run-d1012d08a80c"),
+                        composeRun(second, "job", "shop_job_run_e1012d08a80c"),
+                        composeRun(worker, "proxy", "shop-proxy-run-f1012d08a80c"));
+        composeRun(worker, "job", "shop-job-run-a1012d08a80c");
+        composeRun(admin, "job", "labelled-by-its-image");
+        hosts.pass(5);
+
+        assertEquals(next, second.admitted(db));
+        assertEquals(Set.of(), admin.resolve("job"));
+    }
+
+    private IpAddress composeRun(DockerHost host, String service, String name) throws IOException {
+        Map<String, String> labels = new HashMap<>(DockerHost.compose("shop", service));
+        labels.put("com.docker.compose.oneoff", "True");
+        host.docker.run(name, labels, List.of(), null);
+        hosts.pass(3);
+        return host.docker.address(name);
+    }
+
+    @Test
+    void theTestsOfWhyAndUnfinishedHandshakesAreNoTraffic() throws IOException {
+        IpAddress web = run(admin, "web");
+        IpAddress db = run(second, "db");
+        var large = new Flow(TCP, web, 29_400, db, 80);
+        var unfinished = new Flow(TCP, web, 40_000, db, 81);
+        track(db, new TrackedFlow(large, large.reversed(), true, 5000));
+        track(db, entry(unfinished, unfinished.reversed(), false));
+        for (Flow test :
+                List.of(
+                        new Flow(TCP, web, 29_400, db, 5432),
+                        new Flow(UDP, web, 40_000, db, 33_434),
+                        new Flow(1, web, 0x5772, db, 0))) {
+            List.of(web, db).forEach(it -> track(it, entry(test, test.reversed(), true)));
+        }
+
+        assertEquals(List.of("web db:80/tcp 1"), lines((String) null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void theNextContainerAtAnAddressInheritsNoTraffic(boolean isOnServersNode) throws IOException {
+        DockerHost host = isOnServersNode ? second : admin;
+        IpAddress db = run(second, "db");
+        IpAddress address = run(host, "first");
+        var old = new Flow(TCP, address, 40_000, db, 5432);
+        var toOld = new Flow(TCP, db, 40_000, address, 80);
+        track(db, entry(old, old.reversed(), true));
+        track(db, entry(toOld, toOld.reversed(), true));
+        host.docker.remove("first");
+        hosts.pass(20);
+        host.docker.runAt("next", address);
+        hosts.pass(5);
+        connect(address, db, TCP, 9187);
+
+        assertEquals(List.of("next db:9187/tcp 1"), lines((String) null));
+        assertEquals(List.of("next db:9187/tcp 1"), lines("db"));
+        assertEquals(List.of("next:9187/tcp"), entries("db"));
+    }
+
+    @Test
+    void aNodesNameStandsForItsContainersToo() throws IOException {
+        IpAddress db = run(second, "db");
+        connect(run(admin, "web"), db, TCP, 5432);
+        connect(run(second, "backup"), db, TCP, 5432);
+
+        assertEquals(List.of("web db:5432/tcp 1"), lines("a"));
     }
 }

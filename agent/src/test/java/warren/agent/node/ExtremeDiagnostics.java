@@ -190,7 +190,7 @@ final class ExtremeDiagnostics {
                                         values.pick(addresses),
                                         values.pick(1, 6, 17),
                                         values.pick(0, 65535)),
-                                values.random().nextBoolean(),
+                                values.pick(FlowCount.Source.values()),
                                 values.pick(0, Integer.MAX_VALUE),
                                 values.pick(0L, Long.MAX_VALUE));
         String flows = FlowCount.encode(Stream.generate(flow).limit(200).toList());

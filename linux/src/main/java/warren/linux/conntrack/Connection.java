@@ -12,7 +12,7 @@ import warren.net.IpAddress;
 /// @param labelled whether it has any conntrack label
 /// @param secondsOpen how long the entry lasts without traffic, if it is a UDP flow or a TCP
 ///     connection that can still carry data; otherwise 0
-/// @param replied whether the other side has sent a packet
+/// @param replied whether the other side has sent a packet, except during a TCP handshake
 /// @param bytes of both directions; 0 unless accounting was on when the entry was created
 /// @param key the attributes that identify it to the kernel
 public record Connection(

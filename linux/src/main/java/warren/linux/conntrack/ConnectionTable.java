@@ -50,6 +50,9 @@ public final class ConnectionTable implements AutoCloseable {
     private static final int CTA_PROTOINFO_TCP_STATE = 1;
     private static final int CTA_PROTOINFO_TCP_FLAGS_ORIGINAL = 4;
     private static final int CTA_PROTOINFO_TCP_FLAGS_REPLY = 5;
+    private static final int CTA_PROTO_ICMP_ID = 4;
+    private static final int CTA_PROTO_ICMPV6_ID = 7;
+    private static final int TCP_CONNTRACK_SYN_RECV = 2;
     private static final int TCP_CONNTRACK_ESTABLISHED = 3;
     private static final int TCP_CONNTRACK_CLOSE_WAIT = 5;
     private static final int IPPROTO_TCP = 6;
@@ -256,7 +259,7 @@ public final class ConnectionTable implements AutoCloseable {
                 (status & IPS_ASSURED) != 0,
                 labelled,
                 open ? timeout : 0,
-                (status & IPS_SEEN_REPLY) != 0,
+                (status & IPS_SEEN_REPLY) != 0 && tcpState != TCP_CONNTRACK_SYN_RECV,
                 bytes,
                 new Connection.Key(family, ByteBuffer.wrap(original), zone));
     }
@@ -307,7 +310,8 @@ public final class ConnectionTable implements AutoCloseable {
             while (fields.next()) {
                 switch (fields.type()) {
                     case CTA_PROTO_NUM -> protocol = fields.u8();
-                    case CTA_PROTO_SRC_PORT -> sourcePort = fields.big16();
+                    case CTA_PROTO_SRC_PORT, CTA_PROTO_ICMP_ID, CTA_PROTO_ICMPV6_ID ->
+                            sourcePort = fields.big16();
                     case CTA_PROTO_DST_PORT -> destinationPort = fields.big16();
                     default -> {}
                 }

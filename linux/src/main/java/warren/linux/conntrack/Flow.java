@@ -5,7 +5,7 @@ import warren.net.IpAddress;
 
 /// The addresses and ports of the packets in one direction of a connection. Immutable.
 ///
-/// @param sourcePort 0 for a protocol without ports
+/// @param sourcePort the identifier of a ping, and 0 for other traffic without ports
 public record Flow(
         int protocol,
         IpAddress source,

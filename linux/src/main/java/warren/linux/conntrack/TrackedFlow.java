@@ -16,7 +16,7 @@ import warren.net.IpAddress;
 /// The part of a conntrack entry that says who has talked to whom. Immutable.
 ///
 /// @param request see [Connection#request]
-/// @param replied whether the other side has sent a packet
+/// @param replied see [Connection#replied]
 /// @param bytes of both directions; 0 unless accounting was on when the entry was created
 public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes) {
     private static final Path LISTING = Path.of("/proc/thread-self/net/nf_conntrack");
@@ -81,7 +81,7 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
             return new TrackedFlow(
                     flow(protocol, request),
                     flow(protocol, reply),
-                    !request.contains("[UNREPLIED]"),
+                    !request.contains("[UNREPLIED]") && !request.contains(" SYN_RECV "),
                     Long.parseLong(field(request, " bytes="))
                             + Long.parseLong(field(reply, " bytes=")));
         } catch (IllegalArgumentException | NoSuchElementException _) {
@@ -93,7 +93,7 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
         return new Flow(
                 protocol,
                 IpAddress.parse(field(fields, " src=")),
-                Integer.parseInt(field(fields, " sport=")),
+                Integer.parseInt(field(fields, fields.contains(" id=") ? " id=" : " sport=")),
                 IpAddress.parse(field(fields, " dst=")),
                 Integer.parseInt(field(fields, " dport=")));
     }

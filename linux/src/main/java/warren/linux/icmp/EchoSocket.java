@@ -44,7 +44,7 @@ public final class EchoSocket implements AutoCloseable {
     private static final int IPV6_HEADER = 40;
 
     /// Tells Warren's replies from those to other programs, which a raw socket also receives.
-    private static final short IDENTIFIER = 0x5772;
+    public static final short IDENTIFIER = 0x5772;
 
     private static final int CHECKSUM_AT = 2;
     private static final int IDENTIFIER_AT = 4;

@@ -2,6 +2,7 @@
 package warren.linux.conntrack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,13 +17,21 @@ final class TrackedFlowFuzzTest {
 
     @Test
     void linesWithoutCountersOrPortsAreRead() {
-        var ping = new Flow(1, ONE, 0, OTHER, 0);
+        var ping = new Flow(1, ONE, 7, OTHER, 0);
 
         assertEquals(
-                new TrackedFlow(ping, ping.reversed(), false, 0),
+                new TrackedFlow(ping, new Flow(1, OTHER, 7, ONE, 0), false, 0),
                 TrackedFlow.parse(
                         "ipv4     2 icmp     1 29 src=10.100.0.2 dst=10.100.0.3 type=8 code=0 id=7 [UNREPLIED] src=10.100.0.3 dst=10.100.0.2 type=0 code=0 id=7 mark=0 secctx=system_u:object_r:unlabeled_t:s0 zone=0 use=2"));
         assertNull(TrackedFlow.parse("ipv4     2 tcp      6 29 src=10.100.0.2 dst=10.100.0.3"));
+    }
+
+    @Test
+    void anUnfinishedHandshakeCountsAsNoReply() {
+        String line =
+                "ipv4 2 tcp 6 59 %s src=10.100.0.2 dst=10.100.0.3 sport=1 dport=2 src=10.100.0.3 dst=10.100.0.2 sport=2 dport=1 mark=0";
+        assertFalse(TrackedFlow.parse(line.formatted("SYN_RECV")).replied());
+        assertTrue(TrackedFlow.parse(line.formatted("CLOSE")).replied());
     }
 
     @FuzzTest

@@ -43,7 +43,7 @@ final class ConnectionSummaries {
         return List.copyOf(all.values());
     }
 
-    private static ConnectionSummary.End end(IpAddress address, AddressNames.Label label) {
+    static ConnectionSummary.End end(IpAddress address, AddressNames.Label label) {
         NodeRef node = label.node();
         return new ConnectionSummary.End(
                 label.name(),

@@ -18,24 +18,45 @@ import warren.net.IpAddress;
 /// flags (1) | client (4 or 16) | server (4 or 16) | port (2) | varint connections | varint bytes
 /// ```
 ///
-/// Bits 0 and 1 of the flags have the protocol. Bit 2 means refused, and bits 3 and 4 mark a client
-/// or server with an IPv6 address.
+/// Bits 0 and 1 of the flags have the protocol. Bits 2 and 3 have the [Source], and bits 4 and 5
+/// mark a
+/// client or server with an IPv6 address.
 ///
 /// @param bytes 0 if they were not counted
-public record FlowCount(FlowGroup group, boolean refused, int connections, long bytes) {
+public record FlowCount(FlowGroup group, Source source, int connections, long bytes) {
+    /// Where the traffic is recorded.
+    public enum Source {
+        /// In the server's conntrack table.
+        SERVER,
+        CLIENT,
+        BOTH,
+        /// In a node's list of refusals.
+        REFUSALS
+    }
+
     private static final List<Ports.Protocol> PROTOCOLS =
             List.of(Ports.Protocol.TCP, Ports.Protocol.UDP, Ports.Protocol.OTHER);
+    private static final List<Source> SOURCES =
+            List.of(Source.SERVER, Source.CLIENT, Source.BOTH, Source.REFUSALS);
     private static final int PROTOCOL_BITS = 3;
-    private static final int REFUSED = 4;
-    private static final int IPV6_CLIENT = 8;
-    private static final int IPV6_SERVER = 16;
+    private static final int SOURCE_SHIFT = 2;
+    private static final int IPV6_CLIENT = 16;
+    private static final int IPV6_SERVER = 32;
 
     static FlowCount refused(FlowGroup group) {
-        return new FlowCount(group, true, 0, 0);
+        return new FlowCount(group, Source.REFUSALS, 0, 0);
+    }
+
+    boolean refused() {
+        return source == Source.REFUSALS;
+    }
+
+    FlowCount from(Source other) {
+        return new FlowCount(group, other, connections, bytes);
     }
 
     FlowCount plus(FlowCount other) {
-        return new FlowCount(group, refused, connections + other.connections, bytes + other.bytes);
+        return new FlowCount(group, source, connections + other.connections, bytes + other.bytes);
     }
 
     public static String encode(List<FlowCount> all) {
@@ -44,7 +65,7 @@ public record FlowCount(FlowGroup group, boolean refused, int connections, long 
             FlowGroup group = each.group;
             out.u8(
                             PROTOCOLS.indexOf(group.protocol())
-                                    | (each.refused ? REFUSED : 0)
+                                    | (SOURCES.indexOf(each.source) << SOURCE_SHIFT)
                                     | (group.client().isV4() ? 0 : IPV6_CLIENT)
                                     | (group.server().isV4() ? 0 : IPV6_SERVER))
                     .put(group.client().toBytes())
@@ -96,6 +117,7 @@ public record FlowCount(FlowGroup group, boolean refused, int connections, long 
                         IpAddress.of(server),
                         protocol,
                         protocol == Ports.Protocol.OTHER ? 0 : port);
-        return new FlowCount(group, (flags & REFUSED) != 0, (int) connections, bytes);
+        return new FlowCount(
+                group, SOURCES.get((flags >> SOURCE_SHIFT) & 3), (int) connections, bytes);
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AppliedRule;
 import warren.agent.machine.firewall.FlowGroup;
+import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.AddressNames;
 import warren.cluster.node.ContainerNetwork;
@@ -22,6 +23,7 @@ import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
+import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
@@ -32,32 +34,46 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                     .thenComparingInt(ClientReport.Entry::port)
                     .thenComparing(ClientReport.Entry::protocol);
 
-    /// Without a network in the request, a name stands for its containers on all networks, and `*`
-    /// for the default network.
+    /// Without a network in the request, the name or `*` stands for its containers on all networks.
     ClientReport collect(String name, @Nullable String network) throws RefusedException {
         choice.awaitFirstSync();
         AddressNames names = choice.names().addresses();
         boolean isAll = name.equals(AppliedRule.DEFAULT);
-        ContainerNetwork only = network != null || isAll ? choice.parse(network) : null;
+        ContainerNetwork only = network == null ? null : choice.parse(network);
         List<IpAddress> servers =
                 containersOn(only, isAll ? names.known().all() : names.known().find(name), names);
-        if (servers.isEmpty() && !isAll) {
-            throw names.known().unknown(name).refusal();
+        if (servers.isEmpty()) {
+            String subject =
+                    isAll ? "no container or device" : "no container or device named " + name;
+            throw (isAll || !names.known().find(name).isEmpty()
+                            ? Diagnosis.of(
+                                            subject
+                                                    + " is on "
+                                                    + (only == null
+                                                            ? "a Warren network"
+                                                            : "network " + names.networkOf(only)))
+                                    .fix("list the names and networks", "warren containers")
+                            : names.known().unknown(name))
+                    .refusal();
         }
         TrafficSurvey.Result seen = trafficOf(servers, names);
         Map<IpAddress, List<FlowCount>> inbound =
                 seen.flows().stream()
                         .filter(it -> !isFromOwnHost(it.group(), names))
-                        .filter(it -> it.refused() || isBelieved(it.group(), seen, names))
+                        .filter(it -> isBelieved(it, names))
                         .collect(Collectors.groupingBy(it -> it.group().server()));
-        List<ClientReport.Server> all =
-                isAll
-                        ? wholeNetwork(
-                                names.networkOf(Objects.requireNonNull(only)),
-                                servers,
-                                inbound,
-                                names)
-                        : perNetwork(name, servers, inbound, names);
+        List<ClientReport.Server> all = new ArrayList<>();
+        servers.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                it -> names.label(it).network(), TreeMap::new, Collectors.toList()))
+                .forEach(
+                        (title, own) ->
+                                all.addAll(
+                                        isAll
+                                                ? wholeNetwork(title, own, inbound, names)
+                                                : List.of(
+                                                        server(name, title, own, inbound, names))));
         return new ClientReport(all, seen.missing());
     }
 
@@ -77,35 +93,19 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         // A device has no table, so its clients' nodes have to be asked.
         if (servers.stream()
                 .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE)) {
-            return survey.run(survey.allNodes(), null);
+            return survey.run(survey.allNodes(), null, names.known());
         }
         Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
-        return survey.run(tables.keySet(), tables);
-    }
-
-    private static List<ClientReport.Server> perNetwork(
-            String name,
-            List<IpAddress> servers,
-            Map<IpAddress, List<FlowCount>> inbound,
-            AddressNames names) {
-        Map<String, List<IpAddress>> byNetwork =
-                servers.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        it -> names.label(it).network(),
-                                        TreeMap::new,
-                                        Collectors.toList()));
-        return byNetwork.entrySet().stream()
-                .map(it -> server(name, it.getKey(), it.getValue(), inbound, names))
-                .toList();
+        return survey.run(tables.keySet(), tables, names.known());
     }
 
     /// A worker must not write itself into a rule by claiming to be a client. Only a device has no
     /// table of its own to confirm that.
-    private static boolean isBelieved(
-            FlowGroup flow, TrafficSurvey.Result seen, AddressNames names) {
-        return !seen.onlyFromWorkers().contains(flow)
-                || names.label(flow.server()).kind() == ConnectionSummary.Kind.DEVICE;
+    private boolean isBelieved(FlowCount flow, AddressNames names) {
+        NetworkMap map = choice.core().map().get();
+        return flow.source() != FlowCount.Source.CLIENT
+                || !map.isOtherWorker(map.nodeAt(flow.group().client()))
+                || names.label(flow.group().server()).kind() == ConnectionSummary.Kind.DEVICE;
     }
 
     /// No rule applies to the connections of a container's own host.
@@ -145,6 +145,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                 new ClientReport.Server(
                         AppliedRule.DEFAULT,
                         network,
+                        ends(containers, names),
                         List.of(),
                         List.of(),
                         ConnectionSummaries.of(cutOff, names),
@@ -190,9 +191,15 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         return new ClientReport.Server(
                 name,
                 network,
+                ends(containers, names),
                 List.copyOf(entries),
                 namesakes,
                 ConnectionSummaries.of(unnamed, names),
                 ConnectionSummaries.of(refused, names));
+    }
+
+    private static List<ConnectionSummary.End> ends(
+            List<IpAddress> containers, AddressNames names) {
+        return containers.stream().map(it -> ConnectionSummaries.end(it, names.label(it))).toList();
     }
 }

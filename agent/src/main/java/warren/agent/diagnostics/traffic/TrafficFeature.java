@@ -48,7 +48,7 @@ public final class TrafficFeature implements Feature {
         choice.awaitFirstSync();
         AddressNames names = choice.names().addresses();
         if (name == null) {
-            TrafficSurvey.Result all = survey.run(survey.allNodes(), null);
+            TrafficSurvey.Result all = survey.run(survey.allNodes(), null, names.known());
             return new ConnectionReport(ConnectionSummaries.of(all.flows(), names), all.missing());
         }
         Set<IpAddress> named = Set.copyOf(names.known().findWithNodes(name));
@@ -59,7 +59,10 @@ public final class TrafficFeature implements Feature {
         // what they have refused it.
         boolean hasTables = named.stream().allMatch(names.known()::hasOwnTable);
         TrafficSurvey.Result seen =
-                survey.run(survey.allNodes(), hasTables ? names.known().byNode(named) : null);
+                survey.run(
+                        survey.allNodes(),
+                        hasTables ? names.known().byNode(named) : null,
+                        names.known());
         List<FlowCount> flows =
                 seen.flows().stream()
                         .filter(

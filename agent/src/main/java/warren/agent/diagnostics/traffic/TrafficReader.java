@@ -16,7 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.machine.container.Container;
+import warren.agent.machine.container.Ports;
 import warren.agent.machine.firewall.FlowGroup;
+import warren.agent.machine.host.TestTraffic;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.RefusedFlows;
 import warren.linux.conntrack.Flow;
@@ -93,13 +95,20 @@ final class TrafficReader {
         Flow flow = inbound ? entry.request() : entry.reply().reversed();
         IpAddress from = map.inOverlay(flow.source());
         IpAddress to = map.inOverlay(flow.destination());
-        // Without a reply, a client cannot tell whether its packets have arrived.
+        // Without a reply, only the server of a datagram knows that the datagram has arrived.
         if (from != null
                 && to != null
                 && own.contains(from) != inbound
-                && (inbound || entry.replied())) {
+                && !TestTraffic.matches(entry)) {
             FlowGroup group = FlowGroup.of(from, to, flow.protocol(), flow.destinationPort());
-            totals.add(new FlowCount(group, false, 1, entry.bytes()), inbound);
+            if (entry.replied() || (inbound && group.protocol() != Ports.Protocol.TCP)) {
+                totals.add(
+                        new FlowCount(
+                                group,
+                                inbound ? FlowCount.Source.SERVER : FlowCount.Source.CLIENT,
+                                1,
+                                entry.bytes()));
+            }
         }
     }
 
@@ -110,8 +119,9 @@ final class TrafficReader {
         private final Map<FlowGroup, FlowCount> outbound = new HashMap<>();
         private boolean incomplete;
 
-        synchronized void add(FlowCount flow, boolean isInbound) {
-            Map<FlowGroup, FlowCount> side = isInbound ? inbound : outbound;
+        synchronized void add(FlowCount flow) {
+            Map<FlowGroup, FlowCount> side =
+                    flow.source() == FlowCount.Source.SERVER ? inbound : outbound;
             if (side.size() < NodeTraffic.MAX_FLOWS || side.containsKey(flow.group())) {
                 side.merge(flow.group(), flow, FlowCount::plus);
             } else {
@@ -131,7 +141,13 @@ final class TrafficReader {
         /// A connection between two containers of this node is in both tables, and counts once.
         synchronized NodeTraffic result(boolean timedOut) {
             List<FlowCount> all = new ArrayList<>(refused);
-            all.addAll(inbound.values());
+            inbound.values()
+                    .forEach(
+                            it ->
+                                    all.add(
+                                            outbound.containsKey(it.group())
+                                                    ? it.from(FlowCount.Source.BOTH)
+                                                    : it));
             outbound.values().stream()
                     .filter(it -> !inbound.containsKey(it.group()))
                     .forEach(all::add);

@@ -17,6 +17,7 @@ import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.KnownAddresses;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
 import warren.cluster.node.MemberState;
@@ -44,10 +45,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     private static final int FEW_FLOWS = 40;
 
-    /// @param onlyFromWorkers the flows that only their client's node has reported, which is a
-    ///     worker
-    record Result(
-            List<FlowCount> flows, Set<FlowGroup> onlyFromWorkers, List<MissingNode> missing) {}
+    record Result(List<FlowCount> flows, List<MissingNode> missing) {}
 
     /// This node and its peers, except ephemeral nodes that have vanished.
     List<NodeId> allNodes() {
@@ -59,13 +57,41 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
     }
 
     /// @param tables for each node, the containers whose tables it reads; null for all of them
-    Result run(Collection<NodeId> nodes, @Nullable Map<NodeId, List<IpAddress>> tables) {
+    Result run(
+            Collection<NodeId> nodes,
+            @Nullable Map<NodeId, List<IpAddress>> tables,
+            KnownAddresses known) {
+        // The other ends' tables may still have the traffic of an address's previous container.
+        Set<IpAddress> reused = known.reused();
+        Map<NodeId, List<IpAddress>> more = known.byNode(reused);
+        if (tables != null) {
+            tables.forEach(
+                    (node, own) -> more.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(own));
+        }
+        Result all =
+                ask(
+                        Stream.concat(nodes.stream(), more.keySet().stream()).distinct().toList(),
+                        tables == null ? null : more);
+        return new Result(
+                all.flows.stream().filter(it -> !isInherited(it, reused)).toList(), all.missing);
+    }
+
+    /// Whether one end has a reused address, and its own table lacks the traffic.
+    private static boolean isInherited(FlowCount flow, Set<IpAddress> reused) {
+        return switch (flow.source()) {
+            case SERVER -> reused.contains(flow.group().client());
+            case CLIENT -> reused.contains(flow.group().server());
+            case BOTH, REFUSALS -> false;
+        };
+    }
+
+    private Result ask(List<NodeId> nodes, @Nullable Map<NodeId, List<IpAddress>> tables) {
         NetworkMap map = client.map().get();
         var total = new AtomicInteger();
         long survey = client.host().random().nextLong();
         Map<NodeId, NodeTraffic> answers =
                 client.inPool(
-                        List.copyOf(nodes),
+                        nodes,
                         THREADS,
                         TIMEOUT,
                         it -> {
@@ -91,7 +117,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
             }
         }
         missing.sort(Comparator.comparing(MissingNode::name));
-        return merge(map, answers, missing);
+        return new Result(merge(map, answers), missing);
     }
 
     private static MissingNode.Reason silence(@Nullable Member member) {
@@ -139,38 +165,43 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     /// A node's answer counts only for the traffic of its own addresses. If both ends report the
     /// same traffic, the server's figures count.
-    private static Result merge(
-            NetworkMap map, Map<NodeId, NodeTraffic> answers, List<MissingNode> missing) {
-        Set<FlowGroup> fromWorkers = new HashSet<>();
-        Set<FlowGroup> fromServers = new HashSet<>();
+    private static List<FlowCount> merge(NetworkMap map, Map<NodeId, NodeTraffic> answers) {
         Map<FlowGroup, FlowCount> admitted = new HashMap<>();
-        Map<FlowGroup, FlowCount> refused = new HashMap<>();
+        Set<FlowCount> refused = new HashSet<>();
         answers.forEach(
                 (node, answer) -> {
                     for (FlowCount each : answer.flows()) {
                         FlowGroup group = each.group();
-                        Map<FlowGroup, FlowCount> all = each.refused() ? refused : admitted;
-                        if (!group.client().equals(map.inOverlay(group.client()))
+                        boolean hasServer = node.equals(map.nodeAt(group.server()));
+                        boolean hasClient = node.equals(map.nodeAt(group.client()));
+                        if (!(hasServer || hasClient)
+                                || !group.client().equals(map.inOverlay(group.client()))
                                 || !group.server().equals(map.inOverlay(group.server()))) {
                             continue;
                         }
-                        if (node.equals(map.nodeAt(group.server()))) {
-                            all.put(group, each);
-                            if (!each.refused()) {
-                                fromServers.add(group);
-                            }
-                        } else if (node.equals(map.nodeAt(group.client()))) {
-                            all.putIfAbsent(group, each);
-                            if (map.isOtherWorker(node)) {
-                                fromWorkers.add(group);
-                            }
+                        if (each.refused()) {
+                            refused.add(FlowCount.refused(group));
+                        } else if (hasServer && hasClient) {
+                            admitted.put(group, each);
+                        } else {
+                            admitted.merge(
+                                    group,
+                                    each.from(
+                                            hasServer
+                                                    ? FlowCount.Source.SERVER
+                                                    : FlowCount.Source.CLIENT),
+                                    TrafficSurvey::combine);
                         }
                     }
                 });
-        fromWorkers.removeAll(fromServers);
-        return new Result(
-                Stream.concat(admitted.values().stream(), refused.values().stream()).toList(),
-                fromWorkers,
-                missing);
+        return Stream.concat(admitted.values().stream(), refused.stream()).toList();
+    }
+
+    private static FlowCount combine(FlowCount first, FlowCount next) {
+        if (first.source() == next.source()) { // a node has repeated itself
+            return first;
+        }
+        return (next.source() == FlowCount.Source.SERVER ? next : first)
+                .from(FlowCount.Source.BOTH);
     }
 }

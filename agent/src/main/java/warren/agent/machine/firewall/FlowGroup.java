@@ -14,10 +14,16 @@ public record FlowGroup(IpAddress client, IpAddress server, Ports.Protocol proto
 
     /// @param protocol the number in the IP header
     public static FlowGroup of(IpAddress client, IpAddress server, int protocol, int port) {
-        return switch (protocol) {
-            case TCP -> new FlowGroup(client, server, Ports.Protocol.TCP, port);
-            case UDP -> new FlowGroup(client, server, Ports.Protocol.UDP, port);
-            default -> new FlowGroup(client, server, Ports.Protocol.OTHER, 0);
+        Ports.Protocol kind = protocolOf(protocol);
+        return new FlowGroup(client, server, kind, kind == Ports.Protocol.OTHER ? 0 : port);
+    }
+
+    /// @param number that in the IP header
+    public static Ports.Protocol protocolOf(int number) {
+        return switch (number) {
+            case TCP -> Ports.Protocol.TCP;
+            case UDP -> Ports.Protocol.UDP;
+            default -> Ports.Protocol.OTHER;
         };
     }
 

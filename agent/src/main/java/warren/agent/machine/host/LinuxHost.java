@@ -5,12 +5,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,7 +42,6 @@ import warren.agent.machine.firewall.ContainerDnsRules;
 import warren.agent.machine.firewall.NamespaceTranslator;
 import warren.agent.machine.firewall.Netfilter;
 import warren.agent.machine.firewall.PacketFilter;
-import warren.agent.machine.firewall.RefusalRules;
 import warren.agent.machine.forwarder.ForwarderProcesses;
 import warren.agent.machine.kernel.ByteCounts;
 import warren.agent.machine.kernel.Conntrack;
@@ -225,13 +220,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public void connect(IpAddress address, int port, Duration timeout) throws IOException {
-        var family = address.isV4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
-        try (SocketChannel channel = SocketChannel.open(family)) {
-            channel.socket()
-                    .connect(
-                            new InetSocketAddress(address.toInetAddress(), port),
-                            (int) timeout.toMillis());
-        }
+        TestTraffic.connect(address, port, timeout);
     }
 
     @Override
@@ -272,14 +261,7 @@ public final class LinuxHost implements Host {
 
     @Override
     public @Nullable String sendNewFlow(IpAddress address) {
-        InetSocketAddress to =
-                new InetSocketAddress(address.toInetAddress(), RefusalRules.TEST_PORT);
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.send(new DatagramPacket(new byte[0], 0, to));
-            return null;
-        } catch (IOException e) {
-            return String.valueOf(e.getMessage());
-        }
+        return TestTraffic.sendNewFlow(address);
     }
 
     @Override

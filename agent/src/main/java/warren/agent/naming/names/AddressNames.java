@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.network.NetworkTable;
 import warren.cluster.node.ContainerNetwork;
+import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
 import warren.control.NodeRef;
 import warren.net.IpAddress;
@@ -19,8 +19,6 @@ import warren.net.IpAddress;
 /// Names the addresses in a list of recent traffic, as access rules would name them. Made for one
 /// request, because it caches its answers. Not thread-safe.
 public final class AddressNames {
-    /// What Docker calls a container without `--name`, such as `happy_turing`.
-    private static final Pattern GENERATED = Pattern.compile("[a-z]+_[a-z]+[0-9]?");
 
     /// @param name the address if it has no name that this node accepts
     /// @param node null if no node owns the address
@@ -123,7 +121,7 @@ public final class AddressNames {
     /// An alias replaces a generated name, unless other containers have that alias too.
     private @Nullable String ownName(PublishedContainer names) {
         String title = names.title();
-        if (title == null || !GENERATED.matcher(title).matches()) {
+        if (title == null || !ClientReport.GENERATED_NAME.matcher(title).matches()) {
             return valid(title);
         }
         return valid(

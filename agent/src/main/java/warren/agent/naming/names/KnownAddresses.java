@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.ServiceId;
@@ -148,7 +151,8 @@ public final class KnownAddresses {
                         .filter(it -> owner(it).names.has(key)));
     }
 
-    /// Like [#find], but the text may also be an address or the name of a node, in any case.
+    /// Like [#find], but in any case of letters. The text may also be an address, or the name of a
+    /// node, which stands for the node and its containers and devices.
     public List<IpAddress> findWithNodes(String text) {
         try {
             return Stream.ofNullable(map.inOverlay(IpAddress.parse(text))).toList();
@@ -162,9 +166,7 @@ public final class KnownAddresses {
                     .forEach(
                             node -> {
                                 all.add(NodeAddress.of(map.cluster().id(), node.id()));
-                                addressesOf(node.id())
-                                        .filter(it -> owner(it).kind == ConnectionSummary.Kind.NODE)
-                                        .forEach(all::add);
+                                addressesOf(node.id()).forEach(all::add);
                             });
             return all;
         }
@@ -189,6 +191,18 @@ public final class KnownAddresses {
         return owner.isRunning
                 && (owner.kind == ConnectionSummary.Kind.CONTAINER
                         || owner.kind == ConnectionSummary.Kind.EXPOSED);
+    }
+
+    /// The addresses that have just passed to a running container with another name.
+    public Set<IpAddress> reused() {
+        return former.keySet().stream()
+                .filter(this::hasOwnTable)
+                .filter(it -> isRenamed(Objects.requireNonNull(former.get(it))))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isRenamed(FormerContainers.Former gone) {
+        return !Objects.equals(accepted(gone).title(), owner(gone.names().address()).names.title());
     }
 
     public Map<NodeId, List<IpAddress>> byNode(Collection<IpAddress> addresses) {

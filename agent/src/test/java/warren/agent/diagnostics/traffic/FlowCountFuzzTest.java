@@ -3,7 +3,6 @@ package warren.agent.diagnostics.traffic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Base64;
@@ -23,7 +22,7 @@ final class FlowCountFuzzTest {
                                     IpAddress.parse("10.100.0.3"),
                                     6,
                                     5432),
-                            false,
+                            FlowCount.Source.SERVER,
                             3,
                             300),
                     FlowCount.refused(
@@ -43,7 +42,7 @@ final class FlowCountFuzzTest {
                         + "1538"
                         + "03"
                         + "ac02"
-                        + "15"
+                        + "2d"
                         + "0a640002"
                         + "fd000000000000000000000000000001"
                         + "0035"
@@ -72,9 +71,6 @@ final class FlowCountFuzzTest {
         List<FlowCount> flows = FlowCount.decode(Base64.getEncoder().encodeToString(bytes));
         if (flows != null) {
             assertEquals(flows, FlowCount.decode(FlowCount.encode(flows)));
-            flows.stream()
-                    .reduce(FlowCount::plus)
-                    .ifPresent(sum -> assertTrue(sum.connections() >= 0 && sum.bytes() >= 0));
         }
     }
 }

@@ -46,6 +46,9 @@ public final class MemoryDocker implements AutoCloseable {
         /// Null while it is disconnected.
         @Nullable Map<String, String> options;
 
+        /// As given with `--ip`.
+        String wantedAddress = "";
+
         String endpoint = "";
         String address = "";
 
@@ -147,6 +150,12 @@ public final class MemoryDocker implements AutoCloseable {
         start(name);
     }
 
+    public void runAt(String name, IpAddress address) throws IOException {
+        create(name, Map.of(), Map.of());
+        containers.get(name).wantedAddress = address.toString();
+        start(name);
+    }
+
     public boolean isRunning(String name) {
         return exists(name) && containers.get(name).running;
     }
@@ -229,6 +238,8 @@ public final class MemoryDocker implements AutoCloseable {
                                 Map.of(
                                         "PoolID",
                                         "10.100.0.0/16",
+                                        "Address",
+                                        containers.get(name).wantedAddress,
                                         "Options",
                                         Map.of("com.docker.network.endpoint.name", name)))
                         .required("Address")

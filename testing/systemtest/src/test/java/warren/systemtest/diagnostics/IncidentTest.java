@@ -113,12 +113,14 @@ final class IncidentTest {
     void theSuggestedRulesCloseTheNetworkWithoutAFailedRequest() {
         Await.until("web reaches db", () -> request(office, "web", DB + ":5432").equals("db"));
         Await.until("proxy reaches web", () -> request(vps, "proxy", WEB + ":80").equals("web"));
+        assertTrue(home.warren("why", "stranger", "db:5432").out().contains("stranger reaches"));
+        assertTrue(office.warren("why", "stranger", "web").out().contains("stranger reaches"));
         String list = connections();
         assertTrue(
                 list.matches(
                         "(?s).*\nproxy web warren 80/tcp [0-9]+ [0-9.]+ (B|KiB)\n.*\nweb db warren 5432/udp 1 [0-9]+ B\n.*"),
                 list);
-        assertFalse(list.contains("incomplete"), list);
+        assertFalse(list.contains("incomplete") || list.contains("stranger"), list);
 
         String commands = home.warren("access", "suggest", "*", "--for", "1s").orFail().out();
 

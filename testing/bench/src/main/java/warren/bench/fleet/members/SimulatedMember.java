@@ -204,7 +204,7 @@ final class SimulatedMember implements Gossip.Outbox {
                                                         addresses.getFirst(),
                                                         Ports.Protocol.TCP,
                                                         80),
-                                                false,
+                                                FlowCount.Source.BOTH,
                                                 1,
                                                 1000))
                         .toList();
