@@ -57,7 +57,7 @@ final class RuleWarnings {
                                                 destination(each)));
                     }
                 });
-        return all;
+        return all.stream().distinct().toList();
     }
 
     private static List<String> aboutEntries(String name, Seen seen) {

@@ -54,6 +54,10 @@ public record Event(
         /// `name` and `address` are the sender's, and `detail` is the server with the port, as in
         /// `db:5432/tcp`.
         CONNECTION_REFUSED,
+        /// The sender has reached the limit up to which its refusals are recorded.
+        REFUSALS_LIMITED,
+        /// This node's agent has started again, and may have missed events.
+        AGENT_STARTED,
         UNKNOWN
     }
 
@@ -120,13 +124,11 @@ public record Event(
                     case DEVICE_REMOVED -> "device " + name + " was removed";
                     case NAME_CLAIMED -> "a container with data claimed " + names();
                     case NAME_RELEASED -> "a container with data released " + names();
-                    case CONNECTION_REFUSED ->
-                            "refused %s at %s"
-                                    .formatted(
-                                            name.equals(address)
-                                                    ? name
-                                                    : name + " (" + address + ")",
-                                            detail);
+                    case CONNECTION_REFUSED -> "refused %s at %s".formatted(sender(), detail);
+                    case REFUSALS_LIMITED ->
+                            "refused " + sender() + " too often to record every attempt";
+                    case AGENT_STARTED ->
+                            "the agent started, and may have missed events while it was stopped";
                     case UNKNOWN -> "an event of a later version concerned " + name;
                 };
         return Printable.of(network == null ? text : text + " on network " + network);
@@ -134,5 +136,9 @@ public record Event(
 
     private String names() {
         return (name.contains(",") ? "the names " : "the name ") + name.replace(",", ", ");
+    }
+
+    private String sender() {
+        return name.equals(address) ? name : name + " (" + address + ")";
     }
 }

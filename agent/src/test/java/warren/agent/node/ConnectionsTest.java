@@ -29,6 +29,7 @@ import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.LimitedDeviceRequest;
 import warren.control.MissingNode;
+import warren.control.NodeRequest;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
 import warren.linux.conntrack.TrackedFlow;
@@ -98,6 +99,8 @@ final class ConnectionsTest extends TrafficFixture {
         IpAddress db = run(second, "db");
         var unanswered = new Flow(TCP, web, 40_000, db, 1);
         track(web, entry(unanswered, unanswered.reversed(), false));
+        var lost = new Flow(UDP, web, 40_000, db, 1);
+        track(web, entry(lost, lost.reversed(), false));
         var oneWay = new Flow(UDP, web, 40_000, db, 514);
         track(db, entry(oneWay, oneWay.reversed(), false));
         connect(web, IpAddress.parse("192.0.2.1"), TCP, 443);
@@ -479,10 +482,17 @@ final class ConnectionsTest extends TrafficFixture {
         host.docker.runAt("next", address);
         hosts.pass(5);
         connect(address, db, TCP, 9187);
-
         assertEquals(List.of("next db:9187/tcp 1"), lines((String) null));
         assertEquals(List.of("next db:9187/tcp 1"), lines("db"));
         assertEquals(List.of("next:9187/tcp"), entries("db"));
+
+        var oneWay = new Flow(UDP, address, 40_000, db, 514);
+        List.of(address, db).forEach(it -> track(it, entry(oneWay, oneWay.reversed(), false)));
+        assertEquals(List.of("next:514/udp", "next:9187/tcp"), entries("db"));
+
+        host.docker.remove("next");
+        hosts.pass(20);
+        assertEquals(List.of(), entries("db"), "the traffic may be that of either container");
     }
 
     @Test
@@ -492,5 +502,41 @@ final class ConnectionsTest extends TrafficFixture {
         connect(run(second, "backup"), db, TCP, 5432);
 
         assertEquals(List.of("web db:5432/tcp 1"), lines("a"));
+    }
+
+    @Test
+    void theRuleOfAServerOutsideComposeCoversItsStandby() throws IOException {
+        IpAddress primary = admin.runWithData("primary", "pg");
+        hosts.pass(3);
+        IpAddress standby = second.runWithData("standby", "pg");
+        connect(run(admin, "web"), primary, TCP, 5432);
+        connect(standby, primary, TCP, 5432);
+
+        assertEquals(
+                List.of("pg [pg:5432/tcp, web:5432/tcp]", "* []"),
+                servers("*").stream().map(it -> it.name() + " " + entries(it)).toList());
+    }
+
+    @Test
+    void aNewNameInheritsNoTrafficEvenIfTheAddressWasNeverFree() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress address = run(second, "first");
+        var old = new Flow(TCP, address, 40_000, db, 5432);
+        track(db, entry(old, old.reversed(), true));
+
+        second.docker.rename("first", "next");
+        hosts.pass(5);
+
+        assertEquals(List.of(), entries("db"));
+    }
+
+    @Test
+    void anEvictedNodesClientKeepsItsNameButGetsNoEntry() throws IOException {
+        connect(run(worker, "proxy"), run(admin, "db"), TCP, 5432);
+        admin.agent.daemon().call(Routes.EVICT, new NodeRequest("vps"));
+        hosts.pass(5);
+
+        assertEquals(List.of("proxy db:5432/tcp 1"), lines("proxy"));
+        assertEquals(List.of(), entries("db"));
     }
 }

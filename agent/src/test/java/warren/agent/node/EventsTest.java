@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import warren.agent.base.problem.ProblemCode;
 import warren.agent.base.store.NodeFiles;
@@ -40,11 +41,13 @@ final class EventsTest extends TrafficFixture {
         return host.agent.daemon().call(Routes.EVENTS, Route.Empty.REQUEST);
     }
 
-    /// The events since the last call for this host, with the last part of each address removed.
+    /// The events since the last call for this host, without their addresses and the agent's
+    /// starts.
     private List<String> next(DockerHost host) throws IOException {
         List<Event> all = report(host).events();
         return all.stream()
                 .skip(Objects.requireNonNullElse(seen.put(host, all.size()), 0))
+                .filter(it -> it.kind() != Event.Kind.AGENT_STARTED)
                 .map(
                         it ->
                                 (it.by() == null ? "-" : it.by().name())
@@ -160,7 +163,7 @@ final class EventsTest extends TrafficFixture {
                 List.of(
                         "a member says that a evicted this node",
                         "this node learned of its eviction at "
-                                + report(second).events().getLast().time()),
+                                + report(second).events().getFirst().time()),
                 second.problems(ProblemCode.EVICTED).getFirst().evidence());
     }
 
@@ -267,6 +270,63 @@ final class EventsTest extends TrafficFixture {
 
         assertEquals(
                 List.of("-: refused web (ADDRESS) at db:5432/tcp on network warren"), next(admin));
+    }
+
+    @Test
+    void theLastRefusalsOfAnEvictedNodeKeepTheirNames() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress proxy = run(worker, "proxy");
+        setRule("db", "none");
+        skip();
+
+        refuse(admin, proxy, db, 5432);
+        admin.agent.daemon().call(Routes.EVICT, new NodeRequest("vps"));
+        hosts.pass(10);
+
+        assertEquals(
+                List.of("vps: refused proxy (ADDRESS) at db:5432/tcp on network warren"),
+                next(admin).stream().filter(it -> it.contains("refused")).toList());
+    }
+
+    @Test
+    void aSenderThatReachesItsLimitIsMarkedOnce() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress web = run(second, "web");
+        setRule("db", "none");
+        skip();
+
+        IntStream.rangeClosed(1, 64).forEach(it -> refuse(admin, web, db, it));
+        hosts.pass(10);
+        refuse(admin, web, db, 65);
+        hosts.pass(10);
+
+        assertEquals(
+                List.of(
+                        "b: refused web (ADDRESS) too often to record every attempt",
+                        "b: refused web (ADDRESS) at db:65/tcp on network warren"),
+                next(admin).stream().skip(64).toList());
+    }
+
+    @Test
+    void aRestartIsMarked() throws IOException {
+        skip();
+        admin.restartAgent(hosts.agents);
+        hosts.pass(5);
+
+        assertEquals(Event.Kind.AGENT_STARTED, report(admin).events().getLast().kind());
+    }
+
+    @Test
+    void aQuickReplacementOfADatabaseShowsItsRelease() throws IOException {
+        second.runWithData("db");
+        skip();
+
+        second.docker.remove("db");
+        hosts.pass(2);
+        second.runWithData("db");
+        hosts.pass(10);
+
+        assertEquals(next(second), next(admin));
     }
 
     @Test

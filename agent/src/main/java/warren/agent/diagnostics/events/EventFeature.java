@@ -119,6 +119,10 @@ public final class EventFeature implements Feature {
                 .filter(it -> it.state().isListed())
                 .forEach(it -> awaitingNames.add(it.record().id()));
         awaitingNames.removeAll(last.names.keySet());
+
+        if (log.since() != null) {
+            log.add(Event.of(host.instant(), Event.Kind.AGENT_STARTED, last.map.ref(core.self())));
+        }
         loop.start();
     }
 
@@ -176,6 +180,7 @@ public final class EventFeature implements Feature {
         List<Event> all = new ArrayList<>();
         if (after.map.view() != before.map.view()) {
             all.addAll(MemberEvents.between(before.map, after.map, now));
+            names.former().addDeparted(before.map, after.map, before.names);
         }
         if (after.keyring != before.keyring) {
             all.addAll(

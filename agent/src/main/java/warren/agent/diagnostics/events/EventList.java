@@ -37,6 +37,7 @@ final class EventList {
         DEVICES,
         NAMES,
         REFUSALS,
+        FLOODS,
         OTHER
     }
 
@@ -111,7 +112,8 @@ final class EventList {
             case DEVICE_ADDED, DEVICE_REMOVED -> Topic.DEVICES;
             case NAME_CLAIMED, NAME_RELEASED -> Topic.NAMES;
             case CONNECTION_REFUSED -> Topic.REFUSALS;
-            case UNKNOWN -> Topic.OTHER;
+            case REFUSALS_LIMITED -> Topic.FLOODS;
+            case AGENT_STARTED, UNKNOWN -> Topic.OTHER;
         };
     }
 

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.firewall.FlowGroup;
+import warren.agent.machine.firewall.RefusalRules;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.names.AddressNames;
 import warren.cluster.node.BoundedMap;
@@ -19,6 +21,7 @@ import warren.cluster.node.Member;
 import warren.control.ConnectionSummary;
 import warren.control.Event;
 import warren.control.NodeRef;
+import warren.net.IpAddress;
 
 /// Finds the refusals that are new: a sender's first attempt at a port within a day. Not
 /// thread-safe.
@@ -37,13 +40,17 @@ final class RefusalEvents {
 
     private final Map<Key, Instant> recorded = BoundedMap.byAge(2 * EventList.CAPACITY);
     private Set<FlowGroup> previous = Set.of();
+    private Instant previousTime = Instant.EPOCH;
 
     /// The current refusals that have been named.
     private final Set<FlowGroup> handled = new HashSet<>();
 
     RefusalEvents(List<Event> saved) {
         saved.stream()
-                .filter(it -> it.kind() == Event.Kind.CONNECTION_REFUSED)
+                .filter(
+                        it ->
+                                it.kind() == Event.Kind.CONNECTION_REFUSED
+                                        || it.kind() == Event.Kind.REFUSALS_LIMITED)
                 .forEach(it -> recorded.put(Key.of(it), Instant.parse(it.time())));
     }
 
@@ -56,38 +63,63 @@ final class RefusalEvents {
                 refused.stream()
                         .filter(it -> previous.contains(it) && !handled.contains(it))
                         .toList();
+        Instant firstSeen = previousTime;
         previous = refused;
+        previousTime = now;
         if (due.isEmpty()) {
             return List.of();
         }
         handled.addAll(due);
         AddressNames names = addresses.get();
+        Map<IpAddress, Long> bySender =
+                handled.stream()
+                        .collect(Collectors.groupingBy(FlowGroup::client, Collectors.counting()));
         List<Event> all = new ArrayList<>();
-        for (FlowGroup flow : due) {
-            Event event = describe(flow, names, map, now);
-            Instant last = recorded.get(Key.of(event));
-            if (last == null || Duration.between(last, now).abs().compareTo(REPEAT) > 0) {
-                recorded.put(Key.of(event), now);
-                all.add(event);
-            }
-        }
-        return all;
+        due.forEach(it -> all.add(describe(it, names, map, firstSeen)));
+        due.stream()
+                .map(FlowGroup::client)
+                .distinct()
+                .filter(it -> bySender.getOrDefault(it, 0L) >= RefusalRules.BURST)
+                .forEach(
+                        it ->
+                                all.add(
+                                        aboutSender(
+                                                Event.Kind.REFUSALS_LIMITED,
+                                                it,
+                                                names,
+                                                map,
+                                                firstSeen)));
+        return all.stream().filter(it -> isNew(it, now)).toList();
     }
 
-    private static Event describe(FlowGroup flow, AddressNames names, NetworkMap map, Instant now) {
-        AddressNames.Label client = names.label(flow.client());
+    private boolean isNew(Event event, Instant now) {
+        Instant last = recorded.get(Key.of(event));
+        boolean isNew = last == null || Duration.between(last, now).abs().compareTo(REPEAT) > 0;
+        if (isNew) {
+            recorded.put(Key.of(event), now);
+        }
+        return isNew;
+    }
+
+    private static Event describe(
+            FlowGroup flow, AddressNames names, NetworkMap map, Instant time) {
         AddressNames.Label server = names.label(flow.server());
-        Member sender =
-                Optional.ofNullable(map.nodeAt(flow.client())).map(map::member).orElse(null);
-        // VXLAN does not authenticate its sender.
-        boolean isProven = sender == null || map.vxlanSender(sender.record()) == null;
         Event event =
-                Event.of(now, Event.Kind.CONNECTION_REFUSED, client.name())
-                        .withAddress(flow.client())
-                        .withDetail(server.name() + ":" + flow.port() + "/" + flow.protocolName())
-                        .causedBy(isProven ? client.node() : null);
+                aboutSender(Event.Kind.CONNECTION_REFUSED, flow.client(), names, map, time)
+                        .withDetail(server.name() + ":" + flow.port() + "/" + flow.protocolName());
         return server.kind() == ConnectionSummary.Kind.NODE
                 ? event
                 : event.onNetwork(server.network());
+    }
+
+    private static Event aboutSender(
+            Event.Kind kind, IpAddress address, AddressNames names, NetworkMap map, Instant time) {
+        AddressNames.Label client = names.label(address);
+        Member sender = Optional.ofNullable(map.nodeAt(address)).map(map::member).orElse(null);
+        // VXLAN does not authenticate its sender.
+        boolean isProven = sender == null || map.vxlanSender(sender.record()) == null;
+        return Event.of(time, kind, client.name())
+                .withAddress(address)
+                .causedBy(isProven ? client.node() : null);
     }
 }

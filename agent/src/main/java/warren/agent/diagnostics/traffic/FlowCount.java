@@ -22,6 +22,7 @@ import warren.net.IpAddress;
 /// mark a
 /// client or server with an IPv6 address.
 ///
+/// @param connections 0 for refusals, and for a client's datagrams that got no reply
 /// @param bytes 0 if they were not counted
 public record FlowCount(FlowGroup group, Source source, int connections, long bytes) {
     /// Where the traffic is recorded.

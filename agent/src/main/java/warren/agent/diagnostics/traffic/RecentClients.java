@@ -60,6 +60,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         Map<IpAddress, List<FlowCount>> inbound =
                 seen.flows().stream()
                         .filter(it -> !isFromOwnHost(it.group(), names))
+                        .filter(it -> !names.known().isOfDepartedNode(it.group().client()))
                         .filter(it -> isBelieved(it, names))
                         .collect(Collectors.groupingBy(it -> it.group().server()));
         List<ClientReport.Server> all = new ArrayList<>();
@@ -125,7 +126,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         List<FlowCount> toUnnamed = new ArrayList<>();
         for (IpAddress each : containers) {
             List<FlowCount> flows = inbound.getOrDefault(each, List.of());
-            String name = flows.isEmpty() ? null : names.ruleName(each, null);
+            String name = flows.isEmpty() ? null : names.subjectName(each);
             if (name == null) {
                 toUnnamed.addAll(flows);
             } else {
@@ -160,16 +161,21 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
             Map<IpAddress, List<FlowCount>> inbound,
             AddressNames names) {
         Set<ClientReport.Entry> entries = new TreeSet<>(ORDER);
+        Set<IpAddress> members = Set.copyOf(containers);
         Set<String> clients = new HashSet<>();
         List<FlowCount> unnamed = new ArrayList<>();
         List<FlowCount> refused = new ArrayList<>();
         for (IpAddress container : containers) {
             for (FlowCount each : inbound.getOrDefault(container, List.of())) {
                 FlowGroup flow = each.group();
-                String client = flow.port() == 0 ? null : names.ruleName(flow.client(), container);
+                // Replicas may swap their roles, so they are admitted by their common name.
+                String client =
+                        members.contains(flow.client())
+                                ? name
+                                : names.ruleName(flow.client(), container);
                 if (each.refused()) {
                     refused.add(each);
-                } else if (client == null) {
+                } else if (client == null || flow.port() == 0) {
                     unnamed.add(each);
                 } else {
                     clients.add(names.label(flow.client()).name());

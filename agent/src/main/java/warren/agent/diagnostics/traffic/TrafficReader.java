@@ -95,20 +95,22 @@ final class TrafficReader {
         Flow flow = inbound ? entry.request() : entry.reply().reversed();
         IpAddress from = map.inOverlay(flow.source());
         IpAddress to = map.inOverlay(flow.destination());
-        // Without a reply, only the server of a datagram knows that the datagram has arrived.
-        if (from != null
-                && to != null
-                && own.contains(from) != inbound
-                && !TestTraffic.matches(entry)) {
-            FlowGroup group = FlowGroup.of(from, to, flow.protocol(), flow.destinationPort());
-            if (entry.replied() || (inbound && group.protocol() != Ports.Protocol.TCP)) {
-                totals.add(
-                        new FlowCount(
-                                group,
-                                inbound ? FlowCount.Source.SERVER : FlowCount.Source.CLIENT,
-                                1,
-                                entry.bytes()));
-            }
+        if (from == null
+                || to == null
+                || own.contains(from) == inbound
+                || TestTraffic.matches(entry)) {
+            return;
+        }
+        FlowGroup group = FlowGroup.of(from, to, flow.protocol(), flow.destinationPort());
+        if (!entry.replied() && group.protocol() == Ports.Protocol.TCP) {
+            return;
+        }
+        if (inbound) {
+            totals.add(new FlowCount(group, FlowCount.Source.SERVER, 1, entry.bytes()));
+        } else if (entry.replied()) {
+            totals.add(new FlowCount(group, FlowCount.Source.CLIENT, 1, entry.bytes()));
+        } else { // only the server knows whether the datagrams have arrived
+            totals.add(new FlowCount(group, FlowCount.Source.CLIENT, 0, 0));
         }
     }
 

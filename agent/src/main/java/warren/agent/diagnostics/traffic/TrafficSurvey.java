@@ -73,7 +73,11 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
                         Stream.concat(nodes.stream(), more.keySet().stream()).distinct().toList(),
                         tables == null ? null : more);
         return new Result(
-                all.flows.stream().filter(it -> !isInherited(it, reused)).toList(), all.missing);
+                all.flows.stream()
+                        .filter(it -> it.refused() || it.connections() > 0)
+                        .filter(it -> !isInherited(it, reused))
+                        .toList(),
+                all.missing);
     }
 
     /// Whether one end has a reused address, and its own table lacks the traffic.

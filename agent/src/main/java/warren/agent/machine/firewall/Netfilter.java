@@ -22,6 +22,7 @@ public final class Netfilter implements PacketFilter {
     private List<String> nodeRules = List.of();
     private final InheritedFlows inherited = new InheritedFlows();
     private final PublishedFlows published = new PublishedFlows();
+    private final KeptRefusals refusals = new KeptRefusals();
     private final BypassedChains bypassed = new BypassedChains();
 
     /// The ruleset of the last [#applyRuleset].
@@ -49,6 +50,13 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public void applyRuleset(NftRuleset wanted) throws IOException {
+        if (ruleset == null) {
+            try {
+                List<FlowGroup> _ = refusals();
+            } catch (IOException _) {
+                // No earlier agent has left its ruleset.
+            }
+        }
         ruleset = wanted;
         if (!table.isIntact()) { // even if loading fails
             bypassed.invalidate();
@@ -118,7 +126,9 @@ public final class Netfilter implements PacketFilter {
 
     @Override
     public List<FlowGroup> refusals() throws IOException {
-        return missing().contains(NftFeature.LIMITED_SETS) ? List.of() : RefusalRules.read();
+        return missing().contains(NftFeature.LIMITED_SETS)
+                ? List.of()
+                : refusals.update(RefusalRules.read(), System.nanoTime());
     }
 
     @Override

@@ -21,7 +21,10 @@ public final class RefusalRules {
     /// The time is that for which conntrack keeps a closed TCP connection.
     private static final String EXPIRY = "flags dynamic, timeout; timeout 2m; size 4096";
 
-    private static final String LIMIT = "limit rate 30/minute burst 64 packets";
+    /// How many refusals of one sender are recorded at once.
+    public static final int BURST = 64;
+
+    private static final String LIMIT = "limit rate 30/minute burst " + BURST + " packets";
     private static final String CHAIN = "wr_record_refusal";
     private static final String REFUSALS = "wr_refusals";
     private static final String SENDERS = "wr_refusal_senders";
@@ -85,7 +88,7 @@ public final class RefusalRules {
     }
 
     /// The refusals of the last two minutes, with the addresses that the packets had. Loading the
-    /// whole table again empties the list.
+    /// whole table again empties the list; see [KeptRefusals].
     static List<FlowGroup> read() throws IOException {
         List<FlowGroup> all = new ArrayList<>();
         try (Nftables nftables = Nftables.open()) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
 import warren.agent.machine.container.ServiceId;
@@ -52,7 +54,7 @@ public final class AddressNames {
 
     private Label findLabel(IpAddress address) {
         KnownAddresses.Owner owner = known.owner(address);
-        NodeRef node = owner.node() == null ? null : map.ref(owner.node());
+        NodeRef node = known.node(address);
         String name =
                 node != null && owner.kind() == ConnectionSummary.Kind.NODE
                         ? node.name()
@@ -100,6 +102,24 @@ public final class AddressNames {
         String name =
                 project == null || isOnWorker ? ownName(names) : valid(service + "." + project);
         return service.equals(name) ? null : name;
+    }
+
+    /// The name for the rule of a server. Outside Compose, clients usually connect to an alias,
+    /// which
+    /// further replicas and a standby have too. Null if no name is usable.
+    public @Nullable String subjectName(IpAddress server) {
+        PublishedContainer names = known.owner(server).names();
+        return Stream.concat(names.dnsNames().stream(), names.withheldNames().stream())
+                .filter(
+                        it ->
+                                names.serviceName() == null
+                                        && !it.equals(names.title())
+                                        && !NameEncoding.isShortId(it)
+                                        && AccessRule.isName(it))
+                .max(
+                        Comparator.comparingInt(
+                                it -> table.all(it, networkAround(server)::equals).size()))
+                .orElseGet(() -> ruleName(server, null));
     }
 
     /// Whether the server's project has a service of its own with the client's name.

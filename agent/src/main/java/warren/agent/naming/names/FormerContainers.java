@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.NetworkMap;
 import warren.cluster.node.BoundedMap;
+import warren.cluster.node.Member;
 import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeId;
+import warren.cluster.node.NodeRecord;
 import warren.net.IpAddress;
 
 /// Remembers the names of the containers and devices that have just gone, because the servers'
@@ -22,9 +28,20 @@ public final class FormerContainers {
     /// Longer than conntrack keeps a closed connection.
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+    /// Just longer than conntrack keeps a closed connection.
+    private static final long OVERLAP_NANOS = TimeUnit.SECONDS.toNanos(130);
+
+    /// @param node as it was when it published the names, because it may have been evicted since
     /// @param names all that the node published for the address, including what a worker may not
     ///     publish
-    record Former(NodeId node, PublishedContainer names, boolean isDevice, long goneNanos) {}
+    /// @param sharedUntilNanos until then, the traffic of the address may also be that of an
+    ///     earlier container with another name
+    record Former(
+            NodeRecord node,
+            PublishedContainer names,
+            boolean isDevice,
+            long goneNanos,
+            long sharedUntilNanos) {}
 
     private final Host host;
     private final Map<IpAddress, Former> byAddress = BoundedMap.byAge(CAPACITY);
@@ -33,42 +50,94 @@ public final class FormerContainers {
         this.host = host;
     }
 
-    public synchronized void add(NameChange change, NetworkMap map) {
-        List<NamedAddress> before = change.before();
-        if (before == null) {
-            return;
+    public void add(NameChange change, NetworkMap map) {
+        Member member = map.member(change.node());
+        if (change.before() != null && (member != null || change.node().equals(map.own().id()))) {
+            add(
+                    member == null ? map.own() : member.record(),
+                    change.before(),
+                    Objects.requireNonNullElse(change.after(), List.of()),
+                    map);
         }
-        Set<IpAddress> stillNamed = new HashSet<>();
-        for (NamedAddress each :
-                Objects.requireNonNullElse(change.after(), List.<NamedAddress>of())) {
-            if (!each.name().endsWith(NameEncoding.RESERVED)) {
-                stillNamed.add(each.address());
-            }
-        }
-        var gone =
-                PublishedContainer.decode(
-                        before.stream().filter(it -> !stillNamed.contains(it.address())).toList());
-        gone.values().removeIf(it -> it.title() == null);
-        Set<IpAddress> devices = gone.isEmpty() ? Set.of() : DeviceMarker.decode(before);
-        gone.forEach(
-                (address, names) -> {
-                    NodeId owner = map.owner(address);
-                    // A single address is released with its container.
-                    if (owner == null || owner.equals(change.node())) {
-                        byAddress.remove(address);
-                        byAddress.put(
-                                address,
-                                new Former(
-                                        change.node(),
-                                        names,
-                                        devices.contains(address),
-                                        host.nanoTime()));
-                    }
-                });
     }
 
+    /// Adds the containers of the nodes that have left, or were evicted or forgotten.
+    public void addDeparted(
+            NetworkMap before, NetworkMap after, Map<NodeId, List<NamedAddress>> names) {
+        for (Member each : before.peers()) {
+            Member next = after.member(each.id());
+            if (next == null || !next.state().isListed()) {
+                add(each.record(), names.getOrDefault(each.id(), List.of()), List.of(), before);
+            }
+        }
+    }
+
+    private synchronized void add(
+            NodeRecord node, List<NamedAddress> before, List<NamedAddress> after, NetworkMap map) {
+        Set<NamedAddress> kept = new HashSet<>(after);
+        Set<IpAddress> changed =
+                before.stream()
+                        .filter(it -> !kept.contains(it))
+                        .map(NamedAddress::address)
+                        .collect(Collectors.toSet());
+        Map<IpAddress, PublishedContainer> next = decode(after, changed);
+        Set<IpAddress> devices = changed.isEmpty() ? Set.of() : DeviceMarker.decode(before);
+        decode(before, changed)
+                .forEach(
+                        (address, names) -> {
+                            NodeId owner = map.owner(address);
+                            String title = names.title();
+                            PublishedContainer successor = next.get(address);
+                            boolean isGone =
+                                    title != null && (successor == null || !successor.has(title));
+                            // A single address is released with its container.
+                            if (isGone && (owner == null || owner.equals(node.id()))) {
+                                long sharedUntil = sharedUntil(byAddress.remove(address), names);
+                                byAddress.put(
+                                        address,
+                                        new Former(
+                                                node,
+                                                names,
+                                                devices.contains(address),
+                                                host.nanoTime(),
+                                                sharedUntil));
+                            }
+                        });
+    }
+
+    private static Map<IpAddress, PublishedContainer> decode(
+            List<NamedAddress> names, Set<IpAddress> addresses) {
+        return PublishedContainer.decode(
+                names.stream().filter(it -> addresses.contains(it.address())).toList());
+    }
+
+    private long sharedUntil(@Nullable Former earlier, PublishedContainer names) {
+        if (earlier == null) {
+            return host.nanoTime();
+        }
+        ServiceId service = names.service();
+        boolean isSame =
+                Objects.equals(earlier.names.title(), names.title())
+                        || (!service.equals(ServiceId.NONE)
+                                && service.equals(earlier.names.service()));
+        return isSame ? earlier.sharedUntilNanos : earlier.goneNanos + OVERLAP_NANOS;
+    }
+
+    /// An address has no names while its traffic may be that of several containers.
     synchronized Map<IpAddress, Former> all() {
-        byAddress.values().removeIf(it -> host.nanoTime() - it.goneNanos > KEEP_NANOS);
-        return Map.copyOf(byAddress);
+        long now = host.nanoTime();
+        byAddress.values().removeIf(it -> now - it.goneNanos > KEEP_NANOS);
+        Map<IpAddress, Former> all = new HashMap<>(byAddress);
+        all.replaceAll(
+                (address, it) ->
+                        now - it.sharedUntilNanos >= 0
+                                ? it
+                                : new Former(
+                                        it.node,
+                                        new PublishedContainer(address, List.of()),
+                                        it.isDevice,
+                                        it.goneNanos,
+                                        it.sharedUntilNanos));
+        return all;
     }
 }

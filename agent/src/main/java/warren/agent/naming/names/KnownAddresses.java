@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +20,7 @@ import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.control.ConnectionSummary;
 import warren.control.Diagnosis;
+import warren.control.NodeRef;
 import warren.control.text.UserText;
 import warren.net.IpAddress;
 
@@ -81,14 +81,36 @@ public final class KnownAddresses {
                     true);
         }
         FormerContainers.Former gone = former.get(address);
-        if (gone == null || (node != null && !node.equals(gone.node()))) {
+        if (gone == null
+                || gone.names().names().isEmpty()
+                || (node != null && !node.equals(gone.node().id()))) {
             return new Owner(node, nameless, ConnectionSummary.Kind.UNKNOWN, false);
         }
         return new Owner(
-                gone.node(),
+                gone.node().id(),
                 accepted(gone),
                 gone.isDevice() ? ConnectionSummary.Kind.DEVICE : ConnectionSummary.Kind.CONTAINER,
                 false);
+    }
+
+    /// Null if no node owns the address or has owned it until recently.
+    @Nullable NodeRef node(IpAddress address) {
+        NodeId id = owner(address).node;
+        FormerContainers.Former gone = former.get(address);
+        if (gone != null && gone.node().id().equals(id)) {
+            return new NodeRef(gone.node().name(), gone.node().id().toString());
+        }
+        return id == null ? null : map.ref(id);
+    }
+
+    /// Whether the address was in use on a node that has since left or been evicted.
+    public boolean isOfDepartedNode(IpAddress address) {
+        NodeId id = owner(address).node;
+        if (id == null || id.equals(map.own().id())) {
+            return false;
+        }
+        Member member = map.member(id);
+        return member == null || !member.state().isListed();
     }
 
     private PublishedContainer claimedBy(NodeId node, IpAddress address) {
@@ -100,22 +122,16 @@ public final class KnownAddresses {
                         .toList());
     }
 
-    /// Without a record, as after an eviction, the node's limits are unknown and no name counts.
     private PublishedContainer accepted(FormerContainers.Former gone) {
         PublishedContainer all = gone.names();
-        Member member = map.member(gone.node());
-        if (gone.node().equals(map.own().id()) || (member != null && !member.record().isWorker())) {
+        if (gone.node().id().equals(map.own().id()) || !gone.node().isWorker()) {
             return all;
         }
         List<NamedAddress> names =
                 all.names().stream().map(it -> new NamedAddress(it, all.address())).toList();
         return new PublishedContainer(
                 all.address(),
-                member == null
-                        ? List.of()
-                        : WorkerNames.of(member.record(), true, names).stream()
-                                .map(NamedAddress::name)
-                                .toList());
+                WorkerNames.of(gone.node(), true, names).stream().map(NamedAddress::name).toList());
     }
 
     /// The containers and devices with a name, on all networks. `web.shop` also means the service
@@ -193,16 +209,9 @@ public final class KnownAddresses {
                         || owner.kind == ConnectionSummary.Kind.EXPOSED);
     }
 
-    /// The addresses that have just passed to a running container with another name.
+    /// The addresses of running containers that another container has had until recently.
     public Set<IpAddress> reused() {
-        return former.keySet().stream()
-                .filter(this::hasOwnTable)
-                .filter(it -> isRenamed(Objects.requireNonNull(former.get(it))))
-                .collect(Collectors.toSet());
-    }
-
-    private boolean isRenamed(FormerContainers.Former gone) {
-        return !Objects.equals(accepted(gone).title(), owner(gone.names().address()).names.title());
+        return former.keySet().stream().filter(this::hasOwnTable).collect(Collectors.toSet());
     }
 
     public Map<NodeId, List<IpAddress>> byNode(Collection<IpAddress> addresses) {

@@ -79,16 +79,19 @@ public final class NameEvents {
         learnNames(before.keySet(), earlier);
 
         List<Item> added = new ArrayList<>();
+        List<Item> removed = new ArrayList<>();
         after.forEach(
                 (item, priority) -> {
                     Waiting returned = waiting.remove(new Removal(node, item));
                     Long old =
                             returned == null ? before.get(item) : Long.valueOf(returned.priority);
+                    if (returned != null && returned.priority < priority) {
+                        removed.add(item); // a new container has claimed the name
+                    }
                     if (old == null || old < priority) {
                         added.add(item);
                     } // `warren promote` raises the priority
                 });
-        List<Item> removed = new ArrayList<>();
         before.forEach(
                 (item, priority) -> {
                     if (after.containsKey(item)) {

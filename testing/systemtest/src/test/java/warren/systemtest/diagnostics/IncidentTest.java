@@ -187,7 +187,11 @@ final class IncidentTest {
                 });
         home.warren("evict", "vps", "--yes").orFail();
         home.stopAgent("TERM");
+        knock(office.machine(), "ip netns exec web", DB, 25);
         home.startAgent();
+        Await.until(
+                "home records what it refused meanwhile",
+                () -> home.log().contains("at db:25/tcp"));
 
         String events = home.warren("events", "--since", start.toString()).orFail().out();
 
