@@ -150,14 +150,15 @@ final class PodmanNetavarkTest {
         peer.machine()
                 .sh(
                         """
+                        ip route add 192.0.2.9 via 10.9.0.1
                         nft -f - <<'END'
                         table ip loopback {
                           chain out { type filter hook postrouting priority 200; tcp dport 9090 ip daddr set 127.0.0.1; }
-                          chain in { type filter hook prerouting priority -400; tcp sport 9090 ip saddr set 10.9.0.1; }
+                          chain in { type filter hook prerouting priority -400; tcp sport 9090 ip saddr set 192.0.2.9; }
                         }
                         END""");
-        String reply = get(peer.machine(), "10.9.0.1:9090");
-        peer.machine().sh("nft delete table ip loopback");
+        String reply = get(peer.machine(), "192.0.2.9:9090");
+        peer.machine().sh("nft delete table ip loopback; ip route del 192.0.2.9");
         assertEquals("", reply);
     }
 
