@@ -29,6 +29,7 @@ import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.LimitedDeviceRequest;
 import warren.control.MissingNode;
+import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
@@ -538,5 +539,26 @@ final class ConnectionsTest extends TrafficFixture {
 
         assertEquals(List.of("proxy db:5432/tcp 1"), lines("proxy"));
         assertEquals(List.of(), entries("db"));
+    }
+
+    @Test
+    void aSuggestionNeedsAServerOnItsNetwork() throws IOException {
+        run(admin, "db");
+        admin.agent.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false));
+
+        assertRefused(
+                "no container or device named db is on network back",
+                () ->
+                        admin.agent
+                                .daemon()
+                                .call(
+                                        Routes.RECENT_CLIENTS,
+                                        new AccessRequest("db", null, "back")));
+        assertRefused(
+                "no container or device is on network back",
+                () ->
+                        admin.agent
+                                .daemon()
+                                .call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, "back")));
     }
 }

@@ -43,18 +43,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         List<IpAddress> servers =
                 containersOn(only, isAll ? names.known().all() : names.known().find(name), names);
         if (servers.isEmpty()) {
-            String subject =
-                    isAll ? "no container or device" : "no container or device named " + name;
-            throw (isAll || !names.known().find(name).isEmpty()
-                            ? Diagnosis.of(
-                                            subject
-                                                    + " is on "
-                                                    + (only == null
-                                                            ? "a Warren network"
-                                                            : "network " + names.networkOf(only)))
-                                    .fix("list the names and networks", "warren containers")
-                            : names.known().unknown(name))
-                    .refusal();
+            throw whyNoServer(name, only, names).refusal();
         }
         TrafficSurvey.Result seen = trafficOf(servers, names);
         Map<IpAddress, List<FlowCount>> inbound =
@@ -76,6 +65,22 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                                                 : List.of(
                                                         server(name, title, own, inbound, names))));
         return new ClientReport(all, seen.missing());
+    }
+
+    private static Diagnosis whyNoServer(
+            String name, @Nullable ContainerNetwork only, AddressNames names) {
+        boolean isAll = name.equals(AppliedRule.DEFAULT);
+        if (!isAll && names.known().find(name).isEmpty()) {
+            return names.known().unknown(name);
+        }
+        return Diagnosis.of(
+                        "no container or device%s is on %s"
+                                .formatted(
+                                        isAll ? "" : " named " + name,
+                                        only == null
+                                                ? "a Warren network"
+                                                : "network " + names.networkOf(only)))
+                .fix("list the names and networks", "warren containers");
     }
 
     /// @param network null for all networks
