@@ -57,6 +57,18 @@ class KernelOverlayTest {
         beta.container("db", "10.100.0.4", "ca, cb:80-90");
         alpha.awaitPing("ca", "10.100.0.4");
         assertFalse(beta.reaches("cb", "10.100.0.4"), "the access rule refuses it");
+        assertTrafficIsListed(alpha, beta);
+    }
+
+    /// Depends on the kernel's conntrack tables, and on its sets with a rate limit.
+    private static void assertTrafficIsListed(WarrenNode alpha, WarrenNode beta) {
+        alpha.inContainer("ca", "bash", "-c", "echo >/dev/udp/10.100.0.4/514").orFail();
+        beta.inContainer("cb", "bash", "-c", "echo >/dev/udp/10.100.0.4/515").orFail();
+
+        String list = alpha.warren("connections", "db").orFail().out().replaceAll(" +", " ");
+
+        assertTrue(list.contains("ca db warren 514/udp 1 29 B\n"), list);
+        assertTrue(list.contains("cb db warren 515/udp refused"), list);
     }
 
     /// Without the reset from nftables, the error would be "No route to host".
