@@ -3,7 +3,9 @@ package warren.cli;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +47,7 @@ final class RuleWarnings {
                         all.addAll(
                                 aboutReplacing(seen.containers, SuggestedRules.rule(seen.entries)));
                         all.addAll(aboutEntries(subject.name(), seen));
+                        all.addAll(aboutSharedNames(subject, seen));
                     }
                     seen.unnamed
                             .list()
@@ -79,10 +82,47 @@ final class RuleWarnings {
                     "%s has used a port of %s that may differ next time, as with FTP or a late UDP reply. If so, admit %1$s without a port, and check whether %2$s also connects to %1$s"
                             .formatted(client, name));
         }
+        if (!seen.doubtful().isEmpty()) {
+            all.add(
+                    "several containers have had the address of a client of %s in quick succession. Add those of these entries that are real clients: %s"
+                            .formatted(name, SuggestedRules.rule(seen.doubtful())));
+        }
         if (!seen.alsoAdmitted.isEmpty()) {
             all.add(
                     "the rule for %s may also admit other containers that have a client's name: %s"
                             .formatted(name, NameList.of(seen.alsoAdmitted, NAMES_SHOWN)));
+        }
+        return all;
+    }
+
+    /// A client that was seen at one container may get another container of that name next time.
+    private List<String> aboutSharedNames(Subject subject, Seen seen) {
+        List<String> all = new ArrayList<>();
+        Set<ConnectionSummary.End> uncovered = new LinkedHashSet<>(seen.alternatives);
+        servers.forEach(
+                (other, theirs) -> {
+                    if (other.isDefault() || !other.network().equals(subject.network())) {
+                        return;
+                    }
+                    if (theirs.entries.containsAll(seen.entries)) {
+                        uncovered.removeAll(theirs.containers);
+                    } else if (!Collections.disjoint(theirs.containers, seen.containers)) {
+                        all.add(
+                                "a container is named both %s and %s, so it admits only what both rules admit. Add the entries of %1$s to the rule for %2$s"
+                                        .formatted(subject.name(), other.name()));
+                    }
+                });
+        if (!uncovered.isEmpty()) {
+            all.add(
+                    "the rule for %s does not cover %s, although they share a name. If clients can end up there, as after `warren promote`, admit the same clients there"
+                            .formatted(
+                                    subject.name(),
+                                    NameList.of(
+                                            uncovered.stream()
+                                                    .map(ConnectionsCommand::title)
+                                                    .distinct()
+                                                    .toList(),
+                                            NAMES_SHOWN)));
         }
         return all;
     }

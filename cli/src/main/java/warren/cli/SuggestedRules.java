@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
@@ -34,18 +35,28 @@ final class SuggestedRules {
     static final class Seen {
         final Set<ClientReport.Entry> entries = new HashSet<>();
         final Set<ConnectionSummary.End> containers = new LinkedHashSet<>();
+        final Set<ConnectionSummary.End> alternatives = new LinkedHashSet<>();
+        final Set<ClientReport.Entry> possible = new HashSet<>();
         final Set<String> alsoAdmitted = new TreeSet<>();
         final CollectedConnections unnamed = new CollectedConnections();
         final CollectedConnections refused = new CollectedConnections();
 
-        /// Whether the rule would refuse a connection of a client that is still there.
+        /// The possible clients that no other list has confirmed.
+        Set<ClientReport.Entry> doubtful() {
+            return possible.stream()
+                    .filter(it -> !entries.contains(it))
+                    .collect(Collectors.toSet());
+        }
+
+        /// Whether the rule may refuse a TCP or UDP connection that was seen.
         boolean cutsOff() {
-            return unnamed.list().stream()
-                    .anyMatch(
-                            it ->
-                                    it.port() != 0
-                                            && it.client().kind()
-                                                    != ConnectionSummary.Kind.UNKNOWN);
+            return !doubtful().isEmpty()
+                    || unnamed.list().stream()
+                            .anyMatch(
+                                    it ->
+                                            it.port() != 0
+                                                    && it.client().kind()
+                                                            != ConnectionSummary.Kind.UNKNOWN);
         }
     }
 
@@ -76,6 +87,8 @@ final class SuggestedRules {
                     servers.computeIfAbsent(
                             new Subject(server.network(), server.name()), _ -> new Seen());
             seen.containers.addAll(server.containers());
+            seen.alternatives.addAll(server.alternatives());
+            seen.possible.addAll(server.possible());
             seen.entries.addAll(server.entries());
             seen.alsoAdmitted.addAll(server.alsoAdmitted());
             seen.unnamed.add(server.unnamed());
@@ -127,7 +140,7 @@ final class SuggestedRules {
         console.printWarnings(gaps());
         console.printWarnings(ruleWarnings.list());
         if (servers.values().stream().anyMatch(Seen::cutsOff)) {
-            console.printError("these rules would refuse some of the connections that were seen");
+            console.printError("these rules may refuse some of the connections that were seen");
             return Exit.FAILED;
         }
         return Exit.DONE;

@@ -53,7 +53,9 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 name,
                 "backend",
                 List.of(),
+                List.of(),
                 Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
+                List.of(),
                 List.of(),
                 unnamed,
                 List.of());
@@ -295,7 +297,9 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                         "db",
                         "backend",
                         List.of(),
+                        List.of(),
                         List.of(entry("proxy:80/tcp")),
+                        List.of(),
                         List.of("proxy.blog"),
                         List.of(gone),
                         List.of());
@@ -369,9 +373,57 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 name,
                 network,
                 containers,
+                List.of(),
                 Stream.of(entries).map(TrafficCommandsTest::entry).toList(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
+    }
+
+    @Test
+    void doubtfulClientsAndSharedNamesAreWarnings() {
+        List<ConnectionSummary.End> ends =
+                Stream.of("pg1", "standby")
+                        .map(
+                                it ->
+                                        new ConnectionSummary.End(
+                                                it,
+                                                ConnectionSummary.Kind.CONTAINER,
+                                                "at " + it,
+                                                List.of()))
+                        .toList();
+        var pg =
+                new ClientReport.Server(
+                        "pg",
+                        "backend",
+                        ends.subList(0, 1),
+                        ends.subList(1, 2),
+                        List.of(entry("web:5432/tcp"), entry("app:9000/tcp")),
+                        List.of(entry("web:5432/tcp"), entry("job:5432/tcp")),
+                        List.of(),
+                        List.of(),
+                        List.of());
+
+        assertEquals(
+                Exit.FAILED,
+                print(
+                        new ClientReport(
+                                List.of(
+                                        pg,
+                                        server(
+                                                "store",
+                                                "backend",
+                                                ends.subList(0, 1),
+                                                "app:9000/tcp")),
+                                List.of())));
+        assertEquals(
+                """
+                warning: several containers have had the address of a client of pg in quick succession. Add those of these entries that are real clients: job:5432/tcp
+                warning: a container is named both pg and store, so it admits only what both rules admit. Add the entries of pg to the rule for store
+                warning: the rule for pg does not cover standby, although they share a name. If clients can end up there, as after `warren promote`, admit the same clients there
+                warren: these rules may refuse some of the connections that were seen
+                """,
+                err.toString(UTF_8));
     }
 }

@@ -15,6 +15,10 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     ///
     /// @param name `*` stands for the servers whose name is unknown
     /// @param containers those that have the name; for `*`, all containers of the network
+    /// @param alternatives the other containers that share a name with one of them, such as a
+    ///     standby
+    /// @param possible the entries of containers that have had a client's address in quick
+    ///     succession, so that it is unknown which of them has connected
     /// @param alsoAdmitted the names of the containers that were not seen, but share the name of an
     ///     [Entry]
     /// @param unnamed the traffic that no [Entry] can admit
@@ -23,7 +27,9 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
             String name,
             String network,
             List<ConnectionSummary.End> containers,
+            List<ConnectionSummary.End> alternatives,
             List<Entry> entries,
+            List<Entry> possible,
             List<String> alsoAdmitted,
             List<ConnectionSummary> unnamed,
             List<ConnectionSummary> refused)

@@ -485,15 +485,21 @@ final class ConnectionsTest extends TrafficFixture {
         connect(address, db, TCP, 9187);
         assertEquals(List.of("next db:9187/tcp 1"), lines((String) null));
         assertEquals(List.of("next db:9187/tcp 1"), lines("db"));
-        assertEquals(List.of("next:9187/tcp"), entries("db"));
+        assertEquals(List.of("first:5432/tcp", "next:9187/tcp"), entries("db"));
 
         var oneWay = new Flow(UDP, address, 40_000, db, 514);
         List.of(address, db).forEach(it -> track(it, entry(oneWay, oneWay.reversed(), false)));
-        assertEquals(List.of("next:514/udp", "next:9187/tcp"), entries("db"));
+        assertEquals(List.of("first:5432/tcp", "next:514/udp", "next:9187/tcp"), entries("db"));
 
         host.docker.remove("next");
         hosts.pass(20);
         assertEquals(List.of(), entries("db"), "the traffic may be that of either container");
+        assertEquals(
+                List.of("first", "next"),
+                servers("db").getFirst().possible().stream()
+                        .map(ClientReport.Entry::client)
+                        .distinct()
+                        .toList());
     }
 
     @Test
@@ -528,7 +534,7 @@ final class ConnectionsTest extends TrafficFixture {
         second.docker.rename("first", "next");
         hosts.pass(5);
 
-        assertEquals(List.of(), entries("db"));
+        assertEquals(List.of("first:5432/tcp"), entries("db"));
     }
 
     @Test
@@ -560,5 +566,25 @@ final class ConnectionsTest extends TrafficFixture {
                         admin.agent
                                 .daemon()
                                 .call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, "back")));
+    }
+
+    @Test
+    void aStandbyIsUnderItsPrimarysRuleUnlessAnotherProjectHasThatName() throws IOException {
+        IpAddress db = admin.up("shop-db-1", true);
+        hosts.pass(3);
+        second.runWithData("standby", "db");
+        connect(run(admin, "web"), db, TCP, 5432);
+        ClientReport.Server alone = servers("*").getFirst();
+        assertEquals("db", alone.name());
+        assertEquals(List.of(), alone.alternatives());
+
+        second.up("blog-db-1", true);
+        hosts.pass(3);
+
+        ClientReport.Server qualified = servers("*").getFirst();
+        assertEquals("db.shop", qualified.name());
+        assertEquals(
+                List.of("standby"),
+                qualified.alternatives().stream().map(ConnectionSummary.End::name).toList());
     }
 }

@@ -41,13 +41,20 @@ final class EventList {
         OTHER
     }
 
-    private record Entry(long number, Instant time, Event event) {}
+    /// A refusal is added a few seconds after its time. A larger step backwards is a change of the
+    /// clock.
+    private static final Duration MAX_DELAY = Duration.ofSeconds(10);
+
+    /// @param era how often the clock had been set back
+    private record Entry(long era, long number, Instant time, Event event) {}
 
     /// By their source. The sources are in the order of their first events.
     private final Map<Topic, Map<String, List<Entry>>> entries = new EnumMap<>(Topic.class);
 
     private int size;
     private long added;
+    private long era;
+    private Instant lastTime = Instant.MIN;
     private long dropped;
 
     /// @throws DateTimeParseException if an event has an invalid time
@@ -57,7 +64,10 @@ final class EventList {
     }
 
     void add(Event event) {
-        var entry = new Entry(added++, Instant.parse(event.time()), event);
+        Instant time = Instant.parse(event.time());
+        era += time.plus(MAX_DELAY).isBefore(lastTime) ? 1 : 0;
+        lastTime = time;
+        var entry = new Entry(era, added++, time, event);
         Topic topic = topic(event.kind());
         String source =
                 event.by() != null
@@ -117,12 +127,15 @@ final class EventList {
         };
     }
 
-    /// In the order in which they were added, which a change of the clock does not affect.
+    /// In the order in which they happened, even if the clock has been set back.
     List<Event> events() {
         return entries.values().stream()
                 .flatMap(it -> it.values().stream())
                 .flatMap(List::stream)
-                .sorted(Comparator.comparingLong(Entry::number))
+                .sorted(
+                        Comparator.comparingLong(Entry::era)
+                                .thenComparing(Entry::time)
+                                .thenComparingLong(Entry::number))
                 .map(Entry::event)
                 .toList();
     }

@@ -3,14 +3,10 @@ package warren.agent.diagnostics.traffic;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AppliedRule;
@@ -27,12 +23,9 @@ import warren.control.Diagnosis;
 import warren.control.RefusedException;
 import warren.net.IpAddress;
 
-/// Finds the entries that a rule needs to admit the recent clients of a name. Thread-safe; blocks.
+/// Collects the traffic from which `warren access suggest` derives the rules for a name.
+/// Thread-safe; blocks.
 record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
-    private static final Comparator<ClientReport.Entry> ORDER =
-            Comparator.comparing(ClientReport.Entry::client)
-                    .thenComparingInt(ClientReport.Entry::port)
-                    .thenComparing(ClientReport.Entry::protocol);
 
     /// Without a network in the request, the name or `*` stands for its containers on all networks.
     ClientReport collect(String name, @Nullable String network) throws RefusedException {
@@ -46,12 +39,11 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
             throw whyNoServer(name, only, names).refusal();
         }
         TrafficSurvey.Result seen = trafficOf(servers, names);
-        Map<IpAddress, List<FlowCount>> inbound =
-                seen.flows().stream()
-                        .filter(it -> !isFromOwnHost(it.group(), names))
-                        .filter(it -> !names.known().isOfDepartedNode(it.group().client()))
-                        .filter(it -> isBelieved(it, names))
-                        .collect(Collectors.groupingBy(it -> it.group().server()));
+        var inbound =
+                new InboundTraffic(
+                        names,
+                        relevant(seen.flows(), names),
+                        relevant(seen.ofFormerClients(), names));
         List<ClientReport.Server> all = new ArrayList<>();
         servers.stream()
                 .collect(
@@ -61,9 +53,8 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                         (title, own) ->
                                 all.addAll(
                                         isAll
-                                                ? wholeNetwork(title, own, inbound, names)
-                                                : List.of(
-                                                        server(name, title, own, inbound, names))));
+                                                ? inbound.wholeNetwork(title, own)
+                                                : List.of(inbound.server(name, title, own))));
         return new ClientReport(all, seen.missing());
     }
 
@@ -105,6 +96,15 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         return survey.run(tables.keySet(), tables, names.known());
     }
 
+    /// By the address of the server.
+    private Map<IpAddress, List<FlowCount>> relevant(List<FlowCount> flows, AddressNames names) {
+        return flows.stream()
+                .filter(it -> !isFromOwnHost(it.group(), names))
+                .filter(it -> !names.known().isOfDepartedNode(it.group().client()))
+                .filter(it -> isBelieved(it, names))
+                .collect(Collectors.groupingBy(it -> it.group().server()));
+    }
+
     /// A worker must not write itself into a rule by claiming to be a client. Only a device has no
     /// table of its own to confirm that.
     private boolean isBelieved(FlowCount flow, AddressNames names) {
@@ -119,98 +119,5 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         AddressNames.Label client = names.label(flow.client());
         return client.kind() == ConnectionSummary.Kind.NODE
                 && Objects.equals(client.node(), names.label(flow.server()).node());
-    }
-
-    /// One element for each name that has clients, and finally one for `*`.
-    private static List<ClientReport.Server> wholeNetwork(
-            String network,
-            List<IpAddress> containers,
-            Map<IpAddress, List<FlowCount>> inbound,
-            AddressNames names) {
-        Set<String> serverNames = new TreeSet<>();
-        List<FlowCount> toUnnamed = new ArrayList<>();
-        for (IpAddress each : containers) {
-            List<FlowCount> flows = inbound.getOrDefault(each, List.of());
-            String name = flows.isEmpty() ? null : names.subjectName(each);
-            if (name == null) {
-                toUnnamed.addAll(flows);
-            } else {
-                serverNames.add(name);
-            }
-        }
-        List<ClientReport.Server> all = new ArrayList<>();
-        for (String name : serverNames) {
-            List<IpAddress> named =
-                    names.known().find(name).stream()
-                            .filter(it -> names.label(it).network().equals(network))
-                            .toList();
-            all.add(server(name, network, named, inbound, names));
-        }
-        List<FlowCount> cutOff = toUnnamed.stream().filter(it -> !it.refused()).toList();
-        all.add(
-                new ClientReport.Server(
-                        AppliedRule.DEFAULT,
-                        network,
-                        ends(containers, names),
-                        List.of(),
-                        List.of(),
-                        ConnectionSummaries.of(cutOff, names),
-                        List.of()));
-        return all;
-    }
-
-    private static ClientReport.Server server(
-            String name,
-            String network,
-            List<IpAddress> containers,
-            Map<IpAddress, List<FlowCount>> inbound,
-            AddressNames names) {
-        Set<ClientReport.Entry> entries = new TreeSet<>(ORDER);
-        Set<IpAddress> members = Set.copyOf(containers);
-        Set<String> clients = new HashSet<>();
-        List<FlowCount> unnamed = new ArrayList<>();
-        List<FlowCount> refused = new ArrayList<>();
-        for (IpAddress container : containers) {
-            for (FlowCount each : inbound.getOrDefault(container, List.of())) {
-                FlowGroup flow = each.group();
-                // Replicas may swap their roles, so they are admitted by their common name.
-                String client =
-                        members.contains(flow.client())
-                                ? name
-                                : names.ruleName(flow.client(), container);
-                if (each.refused()) {
-                    refused.add(each);
-                } else if (client == null || flow.port() == 0) {
-                    unnamed.add(each);
-                } else {
-                    clients.add(names.label(flow.client()).name());
-                    entries.add(new ClientReport.Entry(client, flow.port(), flow.protocolName()));
-                }
-            }
-        }
-        List<String> namesakes =
-                entries.stream()
-                        .map(ClientReport.Entry::client)
-                        .distinct()
-                        .flatMap(it -> names.known().find(it).stream())
-                        .map(names::label)
-                        .filter(it -> it.network().equals(network) && !clients.contains(it.name()))
-                        .map(AddressNames.Label::name)
-                        .distinct()
-                        .sorted()
-                        .toList();
-        return new ClientReport.Server(
-                name,
-                network,
-                ends(containers, names),
-                List.copyOf(entries),
-                namesakes,
-                ConnectionSummaries.of(unnamed, names),
-                ConnectionSummaries.of(refused, names));
-    }
-
-    private static List<ConnectionSummary.End> ends(
-            List<IpAddress> containers, AddressNames names) {
-        return containers.stream().map(it -> ConnectionSummaries.end(it, names.label(it))).toList();
     }
 }

@@ -83,7 +83,11 @@ final class TrafficReader {
         try {
             client.host().scanConntrack(attachments.getFirst(), it -> add(map, own, it, totals));
         } catch (IOException e) {
-            totals.fail(attachments.getFirst().title(), e);
+            // A container that is just starting or stopping has no rules that track connections.
+            Container now = client.map().get().container(attachments.getFirst().address());
+            if (attachments.getFirst().equals(now) && !attachments.getFirst().isUnnamed()) {
+                totals.fail(attachments.getFirst().title(), e);
+            }
         }
         return true;
     }

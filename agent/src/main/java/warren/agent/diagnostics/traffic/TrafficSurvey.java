@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
@@ -45,7 +46,9 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     private static final int FEW_FLOWS = 40;
 
-    record Result(List<FlowCount> flows, List<MissingNode> missing) {}
+    /// @param ofFormerClients the traffic from an address before its running container got it
+    record Result(
+            List<FlowCount> flows, List<FlowCount> ofFormerClients, List<MissingNode> missing) {}
 
     /// This node and its peers, except ephemeral nodes that have vanished.
     List<NodeId> allNodes() {
@@ -72,10 +75,14 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
                 ask(
                         Stream.concat(nodes.stream(), more.keySet().stream()).distinct().toList(),
                         tables == null ? null : more);
-        return new Result(
+        Map<Boolean, List<FlowCount>> byAge =
                 all.flows.stream()
                         .filter(it -> it.refused() || it.connections() > 0)
-                        .filter(it -> !isInherited(it, reused))
+                        .collect(Collectors.partitioningBy(it -> isInherited(it, reused)));
+        return new Result(
+                byAge.getOrDefault(false, List.of()),
+                byAge.getOrDefault(true, List.of()).stream()
+                        .filter(it -> it.source() == FlowCount.Source.SERVER)
                         .toList(),
                 all.missing);
     }
@@ -121,7 +128,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
             }
         }
         missing.sort(Comparator.comparing(MissingNode::name));
-        return new Result(merge(map, answers), missing);
+        return new Result(merge(map, answers), List.of(), missing);
     }
 
     private static MissingNode.Reason silence(@Nullable Member member) {

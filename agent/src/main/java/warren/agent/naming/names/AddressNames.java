@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ public final class AddressNames {
     private final NetworkTable networks;
     private final KnownAddresses known;
     private final Map<IpAddress, Label> labels = new HashMap<>();
+    private final Map<IpAddress, String> projects = new HashMap<>();
     private final Map<Service, Boolean> unambiguous = new HashMap<>();
 
     AddressNames(NetworkMap map, NameTable table, NetworkTable networks, KnownAddresses known) {
@@ -79,7 +81,18 @@ public final class AddressNames {
     ///
     /// @param server the container whose rule is meant; null if the name is that of the rule itself
     public @Nullable String ruleName(IpAddress address, @Nullable IpAddress server) {
-        KnownAddresses.Owner owner = known.owner(address);
+        return ruleName(known.owner(address), server);
+    }
+
+    /// The same for each container that has recently had the address; see [#ruleName].
+    public List<Optional<String>> formerRuleNames(IpAddress address, IpAddress server) {
+        return known.formerOwners(address).stream()
+                .map(it -> Optional.ofNullable(ruleName(it, server)))
+                .distinct()
+                .toList();
+    }
+
+    private @Nullable String ruleName(KnownAddresses.Owner owner, @Nullable IpAddress server) {
         if (owner.kind() == ConnectionSummary.Kind.NODE) {
             return null;
         }
@@ -95,7 +108,10 @@ public final class AddressNames {
         if (!isHidden
                 && (isOnWorker
                         || isUnambiguous(
-                                new Service(service, names.service(), networkAround(address))))) {
+                                new Service(
+                                        service,
+                                        names.service(),
+                                        networkAround(names.address()))))) {
             return valid(service);
         }
         String project = names.projectName();
@@ -104,22 +120,49 @@ public final class AddressNames {
         return service.equals(name) ? null : name;
     }
 
-    /// The name for the rule of a server. Outside Compose, clients usually connect to an alias,
-    /// which
-    /// further replicas and a standby have too. Null if no name is usable.
+    /// The name for the rule of a server; null if no name is usable. Clients of a shared name may
+    /// end up at each of
+    /// its containers, including a standby, so the most widely shared name is best. Outside
+    /// Compose, any alias is better than the container's own name.
     public @Nullable String subjectName(IpAddress server) {
         PublishedContainer names = known.owner(server).names();
+        String service = names.serviceName();
+        String best = null;
+        int most = service == null ? 0 : 1;
+        for (String each : Stream.concat(Stream.ofNullable(service), aliases(names)).toList()) {
+            List<IpAddress> holders = table.all(each, networkAround(server)::equals);
+            long projects =
+                    holders.stream()
+                            .map(this::project)
+                            .filter(it -> !it.isEmpty())
+                            .distinct()
+                            .count();
+            if (holders.size() > most && projects <= 1 && AccessRule.isName(each)) {
+                best = each;
+                most = holders.size();
+            }
+        }
+        return best == null ? ruleName(server, null) : best;
+    }
+
+    /// The containers that a client of the server's names may also end up at, now or after `warren
+    /// promote`.
+    public Stream<IpAddress> sharingNames(IpAddress server) {
+        String own = project(server);
+        PublishedContainer names = known.owner(server).names();
+        return Stream.concat(Stream.ofNullable(names.title()), aliases(names))
+                .flatMap(it -> table.all(it, networkAround(server)::equals).stream())
+                .filter(it -> own.isEmpty() || project(it).isEmpty() || project(it).equals(own));
+    }
+
+    private static Stream<String> aliases(PublishedContainer names) {
+        String title = names.title();
         return Stream.concat(names.dnsNames().stream(), names.withheldNames().stream())
-                .filter(
-                        it ->
-                                names.serviceName() == null
-                                        && !it.equals(names.title())
-                                        && !NameEncoding.isShortId(it)
-                                        && AccessRule.isName(it))
-                .max(
-                        Comparator.comparingInt(
-                                it -> table.all(it, networkAround(server)::equals).size()))
-                .orElseGet(() -> ruleName(server, null));
+                .filter(it -> !it.equals(title) && !NameEncoding.isShortId(it));
+    }
+
+    private String project(IpAddress address) {
+        return projects.computeIfAbsent(address, it -> known.owner(it).names().service().project());
     }
 
     /// Whether the server's project has a service of its own with the client's name.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.naming.names;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import warren.agent.machine.container.ServiceId;
 import warren.agent.machine.host.Host;
 import warren.agent.membership.map.NetworkMap;
@@ -31,20 +30,25 @@ public final class FormerContainers {
     /// Just longer than conntrack keeps a closed connection.
     private static final long OVERLAP_NANOS = TimeUnit.SECONDS.toNanos(130);
 
+    /// On a node with few free addresses, every short job gets the same address.
+    private static final int PER_ADDRESS = 32;
+
     /// @param node as it was when it published the names, because it may have been evicted since
     /// @param names all that the node published for the address, including what a worker may not
     ///     publish
-    /// @param sharedUntilNanos until then, the traffic of the address may also be that of an
-    ///     earlier container with another name
-    record Former(
-            NodeRecord node,
-            PublishedContainer names,
-            boolean isDevice,
-            long goneNanos,
-            long sharedUntilNanos) {}
+    record Former(NodeRecord node, PublishedContainer names, boolean isDevice, long goneNanos) {
+        /// Whether a rule has one name for both.
+        boolean isLike(Former other) {
+            ServiceId service = names.service();
+            return Objects.equals(names.title(), other.names.title())
+                    || (!service.equals(ServiceId.NONE) && service.equals(other.names.service()));
+        }
+    }
 
     private final Host host;
-    private final Map<IpAddress, Former> byAddress = BoundedMap.byAge(CAPACITY);
+
+    /// The latest container comes first.
+    private final Map<IpAddress, List<Former>> byAddress = BoundedMap.byAge(CAPACITY);
 
     FormerContainers(Host host) {
         this.host = host;
@@ -92,17 +96,24 @@ public final class FormerContainers {
                                     title != null && (successor == null || !successor.has(title));
                             // A single address is released with its container.
                             if (isGone && (owner == null || owner.equals(node.id()))) {
-                                long sharedUntil = sharedUntil(byAddress.remove(address), names);
-                                byAddress.put(
-                                        address,
+                                remember(
                                         new Former(
                                                 node,
                                                 names,
                                                 devices.contains(address),
-                                                host.nanoTime(),
-                                                sharedUntil));
+                                                host.nanoTime()));
                             }
                         });
+    }
+
+    private void remember(Former gone) {
+        IpAddress address = gone.names.address();
+        List<Former> earlier = Objects.requireNonNullElse(byAddress.remove(address), List.of());
+        byAddress.put(
+                address,
+                Stream.concat(Stream.of(gone), earlier.stream().filter(it -> !it.isLike(gone)))
+                        .limit(PER_ADDRESS)
+                        .toList());
     }
 
     private static Map<IpAddress, PublishedContainer> decode(
@@ -111,33 +122,19 @@ public final class FormerContainers {
                 names.stream().filter(it -> addresses.contains(it.address())).toList());
     }
 
-    private long sharedUntil(@Nullable Former earlier, PublishedContainer names) {
-        if (earlier == null) {
-            return host.nanoTime();
-        }
-        ServiceId service = names.service();
-        boolean isSame =
-                Objects.equals(earlier.names.title(), names.title())
-                        || (!service.equals(ServiceId.NONE)
-                                && service.equals(earlier.names.service()));
-        return isSame ? earlier.sharedUntilNanos : earlier.goneNanos + OVERLAP_NANOS;
-    }
-
-    /// An address has no names while its traffic may be that of several containers.
-    synchronized Map<IpAddress, Former> all() {
+    /// For each address, its latest container, and the earlier ones whose traffic may still be
+    /// listed.
+    synchronized Map<IpAddress, List<Former>> all() {
         long now = host.nanoTime();
-        byAddress.values().removeIf(it -> now - it.goneNanos > KEEP_NANOS);
-        Map<IpAddress, Former> all = new HashMap<>(byAddress);
-        all.replaceAll(
-                (address, it) ->
-                        now - it.sharedUntilNanos >= 0
-                                ? it
-                                : new Former(
-                                        it.node,
-                                        new PublishedContainer(address, List.of()),
-                                        it.isDevice,
-                                        it.goneNanos,
-                                        it.sharedUntilNanos));
-        return all;
+        byAddress.values().removeIf(it -> now - it.getFirst().goneNanos > KEEP_NANOS);
+        byAddress.replaceAll(
+                (_, all) ->
+                        Stream.concat(
+                                        Stream.of(all.getFirst()),
+                                        all.stream()
+                                                .skip(1)
+                                                .filter(it -> now - it.goneNanos <= OVERLAP_NANOS))
+                                .toList());
+        return Map.copyOf(byAddress);
     }
 }

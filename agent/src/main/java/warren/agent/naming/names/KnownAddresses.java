@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,7 +40,7 @@ public final class KnownAddresses {
     private final NameTable table;
     private final NetworkTable networks;
     private final Map<NodeId, List<NamedAddress>> published;
-    private final Map<IpAddress, FormerContainers.Former> former;
+    private final Map<IpAddress, List<FormerContainers.Former>> former;
     private final Map<IpAddress, Owner> owners = new HashMap<>();
 
     /// @param published the names of all nodes, including those that a worker may not publish
@@ -48,7 +49,7 @@ public final class KnownAddresses {
             NameTable table,
             NetworkTable networks,
             Map<NodeId, List<NamedAddress>> published,
-            Map<IpAddress, FormerContainers.Former> former) {
+            Map<IpAddress, List<FormerContainers.Former>> former) {
         this.map = map;
         this.table = table;
         this.networks = networks;
@@ -80,37 +81,49 @@ public final class KnownAddresses {
                     ConnectionSummary.Kind.valueOf(table.kindOf(address).name()),
                     true);
         }
-        FormerContainers.Former gone = former.get(address);
-        if (gone == null
-                || gone.names().names().isEmpty()
-                || (node != null && !node.equals(gone.node().id()))) {
-            return new Owner(node, nameless, ConnectionSummary.Kind.UNKNOWN, false);
-        }
-        return new Owner(
-                gone.node().id(),
-                accepted(gone),
-                gone.isDevice() ? ConnectionSummary.Kind.DEVICE : ConnectionSummary.Kind.CONTAINER,
-                false);
+        List<Owner> gone = formerOwners(address);
+        return gone.size() == 1
+                ? gone.getFirst()
+                : new Owner(node, nameless, ConnectionSummary.Kind.UNKNOWN, false);
+    }
+
+    /// The containers and devices that have recently had the address on the node that owns it now.
+    List<Owner> formerOwners(IpAddress address) {
+        NodeId node = map.nodeAt(address);
+        return former.getOrDefault(address, List.of()).stream()
+                .filter(it -> node == null || node.equals(it.node().id()))
+                .map(
+                        it ->
+                                new Owner(
+                                        it.node().id(),
+                                        accepted(it),
+                                        it.isDevice()
+                                                ? ConnectionSummary.Kind.DEVICE
+                                                : ConnectionSummary.Kind.CONTAINER,
+                                        false))
+                .toList();
     }
 
     /// Null if no node owns the address or has owned it until recently.
     @Nullable NodeRef node(IpAddress address) {
         NodeId id = owner(address).node;
-        FormerContainers.Former gone = former.get(address);
-        if (gone != null && gone.node().id().equals(id)) {
-            return new NodeRef(gone.node().name(), gone.node().id().toString());
-        }
-        return id == null ? null : map.ref(id);
+        return former.getOrDefault(address, List.of()).stream()
+                .map(FormerContainers.Former::node)
+                .filter(it -> it.id().equals(id))
+                .findFirst()
+                .map(it -> new NodeRef(it.name(), it.id().toString()))
+                .orElseGet(() -> id == null ? null : map.ref(id));
     }
 
     /// Whether the address was in use on a node that has since left or been evicted.
     public boolean isOfDepartedNode(IpAddress address) {
-        NodeId id = owner(address).node;
-        if (id == null || id.equals(map.own().id())) {
-            return false;
-        }
+        return formerOwners(address).stream()
+                .anyMatch(it -> !isMember(Objects.requireNonNull(it.node)));
+    }
+
+    private boolean isMember(NodeId id) {
         Member member = map.member(id);
-        return member == null || !member.state().isListed();
+        return id.equals(map.own().id()) || (member != null && member.state().isListed());
     }
 
     private PublishedContainer claimedBy(NodeId node, IpAddress address) {
@@ -161,7 +174,7 @@ public final class KnownAddresses {
         return Stream.concat(
                 table.all(key, _ -> true).stream(),
                 former.values().stream()
-                        .map(FormerContainers.Former::names)
+                        .map(it -> it.getFirst().names())
                         .filter(it -> it.has(key))
                         .map(PublishedContainer::address)
                         .filter(it -> owner(it).names.has(key)));

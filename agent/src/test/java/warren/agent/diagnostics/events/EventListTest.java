@@ -112,4 +112,18 @@ final class EventListTest {
 
         assertTrue(list.events().contains(join));
     }
+
+    @Test
+    void aLateEventIsSortedInButAnEarlierClockIsNot() {
+        var list = new EventList(new EventReport(null, 0, List.of()));
+        for (int seconds : List.of(100, 97, 100, 5)) {
+            list.add(
+                    Event.of(
+                            Instant.ofEpochSecond(seconds), Event.Kind.NODE_LEFT, "at " + seconds));
+        }
+
+        assertEquals(
+                List.of("at 97", "at 100", "at 100", "at 5"),
+                list.events().stream().map(Event::name).toList());
+    }
 }
