@@ -255,6 +255,9 @@ final class WorkerNamesTest extends AdminAndWorker {
         assertEquals(
                 "laptop.gate",
                 gateway.daemon().call(Routes.REMOVE_DEVICE, new DeviceRef("laptop")).name());
+        var qualified = new DeviceRequest("laptop.gate", null, null, null, false, null);
+        assertEquals(
+                "laptop.gate", gateway.daemon().call(Routes.ADD_DEVICE, qualified).device().name());
     }
 
     @ParameterizedTest

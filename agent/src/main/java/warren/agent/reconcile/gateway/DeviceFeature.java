@@ -139,7 +139,14 @@ public record DeviceFeature(
                     .fix("run this command on an admin")
                     .refusal();
         }
-        String name = qualified(DeviceRequests.name(request));
+        // Reports show the name with the worker's suffix, so users may type that too.
+        String typed = request.name();
+        String name =
+                qualified(
+                        DeviceRequests.name(
+                                limits != null && limits.isDevice(typed)
+                                        ? typed.substring(0, typed.indexOf('.'))
+                                        : typed));
         if (name.length() > NamedAddress.MAX_LENGTH) {
             throw RefusedException.of(name + " is too long for a name", "choose a shorter one");
         }

@@ -56,13 +56,13 @@ final class DeviceRequests {
         return new Grant(List.copyOf(networks), reach);
     }
 
-    static String name(DeviceRequest request) throws RefusedException {
-        if (!Device.isName(request.name())) {
+    static String name(String name) throws RefusedException {
+        if (!Device.isName(name)) {
             throw RefusedException.of(
                     "the device name is invalid",
                     "use up to 63 letters and digits, with dashes between them");
         }
-        return request.name();
+        return name;
     }
 
     static PublicKey publicKey(String text) throws RefusedException {
