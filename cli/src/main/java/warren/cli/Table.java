@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import warren.control.ReportText;
 
 /// A table for a terminal: upper-case headers, two spaces between columns, right-aligned numbers,
@@ -75,7 +76,7 @@ final class Table {
         appendLine(text, headers, widths);
         for (List<String> row : rows) {
             if (excess > 0) {
-                appendWrapped(text, row, widths, part);
+                appendWrapped(text, row, widths);
             } else {
                 appendLine(text, row, widths);
             }
@@ -87,10 +88,10 @@ final class Table {
         return Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - report.columns();
     }
 
-    private void appendWrapped(StringBuilder text, List<String> row, int[] widths, Pattern part) {
+    private void appendWrapped(StringBuilder text, List<String> row, int[] widths) {
         List<List<String>> cells =
                 IntStream.range(0, widths.length)
-                        .mapToObj(it -> wrap(row.get(it), widths[it], part))
+                        .mapToObj(it -> wrap(row.get(it), widths[it]))
                         .toList();
         int height = cells.stream().mapToInt(List::size).max().orElse(0);
         for (int line = 0; line < height; line++) {
@@ -125,8 +126,19 @@ final class Table {
                 .reduce(headers.get(column).length(), Math::max);
     }
 
-    private static List<String> wrap(String cell, int width, Pattern part) {
-        return cell.length() <= width ? List.of(cell) : ReportText.wrap(parts(cell, part), width);
+    private static List<String> wrap(String cell, int width) {
+        if (cell.length() <= width) {
+            return List.of(cell);
+        }
+        return ReportText.wrap(
+                parts(cell, PART).stream()
+                        .flatMap(
+                                it ->
+                                        it.stripTrailing().length() > width
+                                                ? parts(it, SHORT_PART).stream()
+                                                : Stream.of(it))
+                        .toList(),
+                width);
     }
 
     private static List<String> parts(String cell, Pattern part) {
