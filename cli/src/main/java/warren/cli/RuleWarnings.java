@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import warren.cli.SuggestedRules.Seen;
 import warren.cli.SuggestedRules.Subject;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
@@ -29,10 +28,9 @@ final class RuleWarnings {
     private static final int FIRST_DYNAMIC_PORT = 32768;
 
     private final Map<String, ContainerRule> byAddress = new HashMap<>();
-    private final Map<Subject, Seen> servers;
+    private final Map<Subject, SeenClients> servers;
 
-    /// @param servers may still grow
-    RuleWarnings(List<ContainerRule> inForce, Map<Subject, Seen> servers) {
+    RuleWarnings(List<ContainerRule> inForce, Map<Subject, SeenClients> servers) {
         inForce.forEach(it -> byAddress.put(it.address(), it));
         this.servers = servers;
     }
@@ -44,8 +42,7 @@ final class RuleWarnings {
                     if (subject.isDefault()) {
                         all.addAll(aboutDefault(subject, seen));
                     } else {
-                        all.addAll(
-                                aboutReplacing(seen.containers, SuggestedRules.rule(seen.entries)));
+                        all.addAll(aboutRulesInForce(subject, seen));
                         all.addAll(aboutEntries(subject.name(), seen));
                         all.addAll(aboutSharedNames(subject, seen));
                     }
@@ -63,7 +60,7 @@ final class RuleWarnings {
         return all.stream().distinct().toList();
     }
 
-    private static List<String> aboutEntries(String name, Seen seen) {
+    private static List<String> aboutEntries(String name, SeenClients seen) {
         List<String> all = new ArrayList<>();
         if (seen.entries.isEmpty()) {
             all.add(
@@ -96,7 +93,7 @@ final class RuleWarnings {
     }
 
     /// A client that was seen at one container may get another container of that name next time.
-    private List<String> aboutSharedNames(Subject subject, Seen seen) {
+    private List<String> aboutSharedNames(Subject subject, SeenClients seen) {
         List<String> all = new ArrayList<>();
         Set<ConnectionSummary.End> uncovered = new LinkedHashSet<>(seen.alternatives);
         servers.forEach(
@@ -127,13 +124,43 @@ final class RuleWarnings {
         return all;
     }
 
-    private static List<String> clients(Seen seen, Predicate<ClientReport.Entry> test) {
+    private static List<String> clients(SeenClients seen, Predicate<ClientReport.Entry> test) {
         return seen.entries.stream()
                 .filter(test)
                 .map(ClientReport.Entry::client)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /// The rule for another name of a container is not replaced.
+    private List<String> aboutRulesInForce(Subject subject, SeenClients seen) {
+        List<String> all = new ArrayList<>();
+        List<ConnectionSummary.End> replaced = new ArrayList<>();
+        for (ConnectionSummary.End each : seen.containers) {
+            ContainerRule rule = byAddress.get(each.address());
+            List<String> others =
+                    rule == null
+                            ? List.of()
+                            : rule.networkRules().stream()
+                                    .filter(
+                                            it ->
+                                                    !it.equals(SuggestedRules.DEFAULT)
+                                                            && !servers.containsKey(
+                                                                    new Subject(
+                                                                            subject.network(), it)))
+                                    .toList();
+            others.forEach(
+                    it ->
+                            all.add(
+                                    "the rule for %s stays in force, so the clients of %s must pass both rules"
+                                            .formatted(it, subject.name())));
+            if (others.isEmpty()) {
+                replaced.add(each);
+            }
+        }
+        all.addAll(aboutReplacing(replaced, SuggestedRules.rule(seen.entries)));
+        return all;
     }
 
     /// The rules in force may admit clients that were silent during the watch.
@@ -150,7 +177,7 @@ final class RuleWarnings {
     }
 
     /// The rule for `*` replaces only an earlier rule for `*`.
-    private List<String> aboutDefault(Subject subject, Seen network) {
+    private List<String> aboutDefault(Subject subject, SeenClients network) {
         Set<String> covered =
                 servers.entrySet().stream()
                         .filter(

@@ -3,17 +3,14 @@ package warren.cli;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
-import warren.control.ConnectionSummary;
 import warren.control.ContainerRule;
 import warren.control.Diagnosis;
 import warren.control.MissingNode;
@@ -31,44 +28,19 @@ final class SuggestedRules {
         }
     }
 
-    /// The union of the [ClientReport.Server]s of one subject.
-    static final class Seen {
-        final Set<ClientReport.Entry> entries = new HashSet<>();
-        final Set<ConnectionSummary.End> containers = new LinkedHashSet<>();
-        final Set<ConnectionSummary.End> alternatives = new LinkedHashSet<>();
-        final Set<ClientReport.Entry> possible = new HashSet<>();
-        final Set<String> alsoAdmitted = new TreeSet<>();
-        final CollectedConnections unnamed = new CollectedConnections();
-        final CollectedConnections refused = new CollectedConnections();
-
-        /// The possible clients that no other list has confirmed.
-        Set<ClientReport.Entry> doubtful() {
-            return possible.stream()
-                    .filter(it -> !entries.contains(it))
-                    .collect(Collectors.toSet());
-        }
-
-        /// Whether the rule may refuse a TCP or UDP connection that was seen.
-        boolean cutsOff() {
-            return !doubtful().isEmpty()
-                    || unnamed.list().stream()
-                            .anyMatch(
-                                    it ->
-                                            it.port() != 0
-                                                    && it.client().kind()
-                                                            != ConnectionSummary.Kind.UNKNOWN);
-        }
-    }
-
     /// The rule for `*` comes last, because it closes every server that has no rule yet.
-    private final Map<Subject, Seen> servers =
-            new TreeMap<>(
-                    Comparator.comparing(Subject::network)
-                            .thenComparing(Subject::isDefault)
-                            .thenComparing(Subject::name));
+    private static final Comparator<Subject> ORDER =
+            Comparator.comparing(Subject::network)
+                    .thenComparing(Subject::isDefault)
+                    .thenComparing(Subject::name);
 
-    private final RuleWarnings ruleWarnings;
+    /// A name means different services if Compose projects start or stop during the watch.
+    ///
+    /// @param qualifiedName see [ClientReport.Server]
+    private record Meaning(Subject subject, @Nullable String qualifiedName) {}
 
+    private final Map<Meaning, SeenClients> byMeaning = new HashMap<>();
+    private final List<ContainerRule> inForce;
     private final Set<MissingNode> missing = new HashSet<>();
 
     /// The nodes that every list has lacked; null before the first list.
@@ -78,21 +50,15 @@ final class SuggestedRules {
 
     /// @param inForce the containers' rules at the start of the watch
     SuggestedRules(List<ContainerRule> inForce) {
-        ruleWarnings = new RuleWarnings(inForce, servers);
+        this.inForce = inForce;
     }
 
     synchronized void add(ClientReport report) {
         for (ClientReport.Server server : report.servers()) {
-            Seen seen =
-                    servers.computeIfAbsent(
-                            new Subject(server.network(), server.name()), _ -> new Seen());
-            seen.containers.addAll(server.containers());
-            seen.alternatives.addAll(server.alternatives());
-            seen.possible.addAll(server.possible());
-            seen.entries.addAll(server.entries());
-            seen.alsoAdmitted.addAll(server.alsoAdmitted());
-            seen.unnamed.add(server.unnamed());
-            seen.refused.add(server.refused());
+            var meaning =
+                    new Meaning(
+                            new Subject(server.network(), server.name()), server.qualifiedName());
+            byMeaning.computeIfAbsent(meaning, _ -> new SeenClients()).add(server);
         }
         missing.addAll(report.missing());
         if (neverComplete == null) {
@@ -120,6 +86,7 @@ final class SuggestedRules {
                     problem.fix("check those nodes, and try again", "warren status").refusal());
             return Exit.FAILED;
         }
+        Map<Subject, SeenClients> servers = bySubject();
         List<String> commands = new ArrayList<>();
         for (var server : servers.entrySet()) {
             String rule = rule(server.getValue().entries);
@@ -138,12 +105,37 @@ final class SuggestedRules {
         // If a server's rule is refused, the rule for `*` must not close that server.
         console.out().println(String.join(" &&\n", commands));
         console.printWarnings(gaps());
-        console.printWarnings(ruleWarnings.list());
-        if (servers.values().stream().anyMatch(Seen::cutsOff)) {
+        console.printWarnings(new RuleWarnings(inForce, servers).list());
+        if (servers.values().stream().anyMatch(SeenClients::cutsOff)) {
             console.printError("these rules may refuse some of the connections that were seen");
             return Exit.FAILED;
         }
         return Exit.DONE;
+    }
+
+    /// A client must pass the rules for both `api` and `api.shop`, so a name that has had several
+    /// meanings is always qualified.
+    private Map<Subject, SeenClients> bySubject() {
+        Map<Subject, SeenClients> all = new TreeMap<>(ORDER);
+        byMeaning.forEach(
+                (meaning, seen) -> {
+                    Subject subject = meaning.subject;
+                    String qualified = meaning.qualifiedName;
+                    if (qualified != null
+                            && byMeaning.keySet().stream()
+                                    .anyMatch(it -> isOtherMeaning(it, meaning))) {
+                        subject = new Subject(subject.network, qualified);
+                    }
+                    all.computeIfAbsent(subject, _ -> new SeenClients()).add(seen);
+                });
+        return all;
+    }
+
+    private static boolean isOtherMeaning(Meaning other, Meaning own) {
+        return other.subject.equals(own.subject)
+                ? other.qualifiedName != null && !other.equals(own)
+                : other.subject.network.equals(own.subject.network)
+                        && other.subject.name.startsWith(own.subject.name + ".");
     }
 
     private List<String> gaps() {

@@ -51,6 +51,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
             String name, List<ConnectionSummary> unnamed, String... entries) {
         return new ClientReport.Server(
                 name,
+                null,
                 "backend",
                 List.of(),
                 List.of(),
@@ -295,6 +296,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         var db =
                 new ClientReport.Server(
                         "db",
+                        null,
                         "backend",
                         List.of(),
                         List.of(),
@@ -371,6 +373,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
             String... entries) {
         return new ClientReport.Server(
                 name,
+                null,
                 network,
                 containers,
                 List.of(),
@@ -396,6 +399,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         var pg =
                 new ClientReport.Server(
                         "pg",
+                        null,
                         "backend",
                         ends.subList(0, 1),
                         ends.subList(1, 2),
@@ -425,5 +429,47 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 warren: these rules may refuse some of the connections that were seen
                 """,
                 err.toString(UTF_8));
+    }
+
+    @Test
+    void aNameThatGetsASecondProjectDuringTheWatchIsQualified() {
+        List<ClientReport.Server> samples =
+                List.of(
+                        new ClientReport.Server(
+                                "api",
+                                "api.one",
+                                "backend",
+                                List.of(),
+                                List.of(),
+                                List.of(entry("web:80/tcp")),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of()),
+                        new ClientReport.Server(
+                                "db",
+                                "db.one",
+                                "backend",
+                                List.of(),
+                                List.of(),
+                                List.of(entry("api:5432/tcp")),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of()),
+                        server("api.two", List.of(), "worker:81/tcp"),
+                        server("api.one", List.of(), "cron:80/tcp"));
+
+        print(
+                new ClientReport(samples.subList(0, 2), List.of()),
+                new ClientReport(samples.subList(2, 4), List.of()));
+
+        assertEquals(
+                """
+                warren access set api.one 'cron:80/tcp,web:80/tcp' --network backend &&
+                warren access set api.two worker:81/tcp --network backend &&
+                warren access set db api:5432/tcp --network backend
+                """,
+                out.toString(UTF_8));
     }
 }

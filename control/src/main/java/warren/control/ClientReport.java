@@ -3,6 +3,7 @@ package warren.control;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The recent clients of the servers that `warren access suggest` watches.
 ///
@@ -14,6 +15,7 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     /// What a rule for one name on one network would have to admit.
     ///
     /// @param name `*` stands for the servers whose name is unknown
+    /// @param qualifiedName `SERVICE.PROJECT`, if `name` now means the service of only one project
     /// @param containers those that have the name; for `*`, all containers of the network
     /// @param alternatives the other containers that share a name with one of them, such as a
     ///     standby
@@ -25,6 +27,7 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     /// @param refused the traffic that is refused already
     public record Server(
             String name,
+            @Nullable String qualifiedName,
             String network,
             List<ConnectionSummary.End> containers,
             List<ConnectionSummary.End> alternatives,

@@ -423,11 +423,11 @@ final class ConnectionsTest extends TrafficFixture {
         IpAddress db = second.up("shop-db-1", true);
         connect(composeRun(admin, "job", "shop-job-run-380c3362dd02"), db, TCP, 5432);
         connect(composeRun(worker, "proxy", "shop-proxy-run-480c3362dd02"), db, TCP, 5432);
-        assertEquals(List.of("job:5432/tcp", "proxy:5432/tcp"), entries("db"));
+        assertEquals(List.of("job.shop:5432/tcp", "proxy:5432/tcp"), entries("db"));
         admin.docker.remove("shop-job-run-380c3362dd02");
         worker.docker.remove("shop-proxy-run-480c3362dd02");
 
-        setRule("db", "job:5432/tcp,proxy:5432/tcp");
+        setRule("db", "job.shop:5432/tcp,proxy:5432/tcp");
         Set<IpAddress> next =
                 Set.of(
                         composeRun(admin, "job", "shop-job-run-d1012d08a80c"),
@@ -478,6 +478,8 @@ final class ConnectionsTest extends TrafficFixture {
         var toOld = new Flow(TCP, db, 40_000, address, 80);
         track(db, entry(old, old.reversed(), true));
         track(db, entry(toOld, toOld.reversed(), true));
+        refuse(second, address, db, 22);
+        hosts.pass(1);
         host.docker.remove("first");
         hosts.pass(20);
         host.docker.runAt("next", address);
@@ -575,7 +577,7 @@ final class ConnectionsTest extends TrafficFixture {
         second.runWithData("standby", "db");
         connect(run(admin, "web"), db, TCP, 5432);
         ClientReport.Server alone = servers("*").getFirst();
-        assertEquals("db", alone.name());
+        assertEquals(List.of("db", "db.shop"), List.of(alone.name(), alone.qualifiedName()));
         assertEquals(List.of(), alone.alternatives());
 
         second.up("blog-db-1", true);

@@ -308,6 +308,22 @@ final class EventsTest extends TrafficFixture {
     }
 
     @Test
+    void theNextJobAtAnAddressIsNotBlamedForARefusal() throws IOException {
+        IpAddress db = run(admin, "db");
+        IpAddress address = run(admin, "first");
+        setRule("db", "none");
+        skip();
+
+        refuse(admin, address, db, 5432);
+        admin.docker.remove("first");
+        hosts.pass(1);
+        admin.docker.runAt("next", address);
+        hosts.pass(10);
+
+        assertEquals(List.of("a: refused ADDRESS at db:5432/tcp on network warren"), next(admin));
+    }
+
+    @Test
     void aRestartIsMarked() throws IOException {
         skip();
         admin.restartAgent(hosts.agents);

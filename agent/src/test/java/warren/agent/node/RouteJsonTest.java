@@ -133,7 +133,10 @@ final class RouteJsonTest {
                 .namespaces()
                 .conntrack
                 .put(db, List.of(TrafficFixture.entry(request, request.reversed(), true)));
-        b.host().filter().refusals.add(FlowGroup.of(web, db, TrafficFixture.TCP, 22));
+        b.host()
+                .filter()
+                .refusals
+                .put(FlowGroup.of(web, db, TrafficFixture.TCP, 22), b.host().nanoTime());
         post(a, "connections", "{}");
         post(a, "access/clients", "{'name':'db'}");
         get(a, "events");

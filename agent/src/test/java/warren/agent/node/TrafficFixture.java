@@ -49,7 +49,11 @@ abstract class TrafficFixture extends AdminAndWorker {
     }
 
     static void refuse(DockerHost host, IpAddress client, IpAddress server, int port) {
-        host.agent.host().filter().refusals.add(FlowGroup.of(client, server, TCP, port));
+        host.agent
+                .host()
+                .filter()
+                .refusals
+                .put(FlowGroup.of(client, server, TCP, port), host.agent.host().nanoTime());
     }
 
     void setRule(String name, String allow) throws IOException {

@@ -45,7 +45,7 @@ import warren.net.IpAddress;
 @SuppressWarnings("ReferenceEquality") // each input is replaced when it changes
 public final class EventFeature implements Feature {
     private static final Logger LOG = System.getLogger(EventFeature.class.getName());
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(3);
+    static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// How long after the history has begun the older networks and rules may still arrive.
     private static final Duration NETWORKS_CATCH_UP = Duration.ofMinutes(1);

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,11 @@ final class RefusalEvents {
     /// A refusal counts only when it is listed for the second time. By then, a new client's name
     /// and grant have arrived.
     List<Event> find(
-            Set<FlowGroup> refused, Supplier<AddressNames> addresses, NetworkMap map, Instant now) {
+            Map<FlowGroup, Long> firstSeenNanos,
+            Supplier<AddressNames> addresses,
+            NetworkMap map,
+            Instant now) {
+        Set<FlowGroup> refused = firstSeenNanos.keySet();
         handled.retainAll(refused);
         List<FlowGroup> due =
                 refused.stream()
@@ -75,7 +81,12 @@ final class RefusalEvents {
                 handled.stream()
                         .collect(Collectors.groupingBy(FlowGroup::client, Collectors.counting()));
         List<Event> all = new ArrayList<>();
-        due.forEach(it -> all.add(describe(it, names, map, firstSeen)));
+        for (FlowGroup flow : due) {
+            // A short job may have passed its address on by now.
+            long sinceNanos =
+                    Objects.requireNonNull(firstSeenNanos.get(flow)) - EventFeature.PERIOD_NANOS;
+            all.add(describe(flow, it -> names.labelSince(it, sinceNanos), map, firstSeen));
+        }
         due.stream()
                 .map(FlowGroup::client)
                 .distinct()
@@ -86,7 +97,7 @@ final class RefusalEvents {
                                         aboutSender(
                                                 Event.Kind.REFUSALS_LIMITED,
                                                 it,
-                                                names,
+                                                names::label,
                                                 map,
                                                 firstSeen)));
         return all.stream().filter(it -> isNew(it, now)).toList();
@@ -102,8 +113,11 @@ final class RefusalEvents {
     }
 
     private static Event describe(
-            FlowGroup flow, AddressNames names, NetworkMap map, Instant time) {
-        AddressNames.Label server = names.label(flow.server());
+            FlowGroup flow,
+            Function<IpAddress, AddressNames.Label> names,
+            NetworkMap map,
+            Instant time) {
+        AddressNames.Label server = names.apply(flow.server());
         Event event =
                 aboutSender(Event.Kind.CONNECTION_REFUSED, flow.client(), names, map, time)
                         .withDetail(server.name() + ":" + flow.port() + "/" + flow.protocolName());
@@ -113,8 +127,12 @@ final class RefusalEvents {
     }
 
     private static Event aboutSender(
-            Event.Kind kind, IpAddress address, AddressNames names, NetworkMap map, Instant time) {
-        AddressNames.Label client = names.label(address);
+            Event.Kind kind,
+            IpAddress address,
+            Function<IpAddress, AddressNames.Label> names,
+            NetworkMap map,
+            Instant time) {
+        AddressNames.Label client = names.apply(address);
         Member sender = Optional.ofNullable(map.nodeAt(address)).map(map::member).orElse(null);
         // VXLAN does not authenticate its sender.
         boolean isProven = sender == null || map.vxlanSender(sender.record()) == null;

@@ -58,6 +58,7 @@ record InboundTraffic(
         all.add(
                 new ClientReport.Server(
                         AppliedRule.DEFAULT,
+                        null,
                         network,
                         ends(containers.stream()),
                         List.of(),
@@ -89,8 +90,14 @@ record InboundTraffic(
                         .distinct()
                         .sorted()
                         .toList();
+        List<String> qualified =
+                containers.stream()
+                        .flatMap(it -> Stream.ofNullable(names.qualified(name, it)))
+                        .distinct()
+                        .toList();
         return new ClientReport.Server(
                 name,
+                qualified.size() == 1 ? qualified.getFirst() : null,
                 network,
                 ends(containers.stream()),
                 ends(

@@ -24,7 +24,7 @@ public final class TrafficFeature implements Feature {
     private final TrafficPages pages;
 
     public TrafficFeature(DiagnosticClient client, NetworkChoice choice, RefusedFlows refusals) {
-        var reader = new TrafficReader(client, refusals);
+        var reader = new TrafficReader(client, refusals, choice.names()::addresses);
         this.choice = choice;
         this.survey = new TrafficSurvey(client, reader);
         this.pages = new TrafficPages(reader);

@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.machine.container.Container;
@@ -21,6 +23,7 @@ import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.machine.host.TestTraffic;
 import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.RefusedFlows;
+import warren.agent.naming.names.AddressNames;
 import warren.linux.conntrack.Flow;
 import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
@@ -37,8 +40,11 @@ final class TrafficReader {
 
     private final DiagnosticClient client;
     private final RefusedFlows refusals;
+    private final Supplier<AddressNames> addresses;
 
-    TrafficReader(DiagnosticClient client, RefusedFlows refusals) {
+    TrafficReader(
+            DiagnosticClient client, RefusedFlows refusals, Supplier<AddressNames> addresses) {
+        this.addresses = addresses;
         this.client = client;
         this.refusals = refusals;
     }
@@ -48,7 +54,7 @@ final class TrafficReader {
         NetworkMap map = client.map().get();
         var totals = new Totals();
         try {
-            refusals.read().forEach(it -> totals.refused.add(FlowCount.refused(it)));
+            totals.refused.addAll(currentRefusals());
         } catch (IOException e) {
             totals.fail("the ruleset", e);
         }
@@ -75,6 +81,28 @@ final class TrafficReader {
                                 it -> scan(map, byNamespace.getOrDefault(it, List.of()), totals))
                         .size();
         return totals.result(done < paths.size());
+    }
+
+    /// Omits the refusals of an address that another container has now.
+    private List<FlowCount> currentRefusals() throws IOException {
+        Map<FlowGroup, Long> all = refusals.read();
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        AddressNames names = addresses.get();
+        return all.entrySet().stream()
+                .filter(
+                        refusal ->
+                                Stream.of(refusal.getKey().client(), refusal.getKey().server())
+                                        .noneMatch(
+                                                it ->
+                                                        names.known().hasOwnTable(it)
+                                                                && !names.labelSince(
+                                                                                it,
+                                                                                refusal.getValue())
+                                                                        .equals(names.label(it))))
+                .map(it -> FlowCount.refused(it.getKey()))
+                .toList();
     }
 
     private boolean scan(NetworkMap map, List<Container> attachments, Totals totals) {

@@ -15,7 +15,8 @@ final class KeptRefusals {
     private final Map<FlowGroup, Long> firstSeenNanos = new LinkedHashMap<>();
 
     /// @param listed what the kernel has now
-    synchronized List<FlowGroup> update(List<FlowGroup> listed, long nowNanos) {
+    /// @return each with the time at which it was first listed
+    synchronized Map<FlowGroup, Long> update(List<FlowGroup> listed, long nowNanos) {
         Set<FlowGroup> present = Set.copyOf(listed);
         firstSeenNanos
                 .entrySet()
@@ -24,6 +25,6 @@ final class KeptRefusals {
                                 nowNanos - it.getValue() > KEEP_NANOS
                                         && !present.contains(it.getKey()));
         listed.forEach(it -> firstSeenNanos.putIfAbsent(it, nowNanos));
-        return List.copyOf(firstSeenNanos.keySet());
+        return new LinkedHashMap<>(firstSeenNanos);
     }
 }

@@ -52,7 +52,7 @@ public final class Netfilter implements PacketFilter {
     public void applyRuleset(NftRuleset wanted) throws IOException {
         if (ruleset == null) {
             try {
-                List<FlowGroup> _ = refusals();
+                var _ = refusals();
             } catch (IOException _) {
                 // No earlier agent has left its ruleset.
             }
@@ -125,9 +125,9 @@ public final class Netfilter implements PacketFilter {
     }
 
     @Override
-    public List<FlowGroup> refusals() throws IOException {
+    public Map<FlowGroup, Long> refusals() throws IOException {
         return missing().contains(NftFeature.LIMITED_SETS)
-                ? List.of()
+                ? Map.of()
                 : refusals.update(RefusalRules.read(), System.nanoTime());
     }
 

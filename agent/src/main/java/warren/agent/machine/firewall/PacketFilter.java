@@ -68,7 +68,9 @@ public interface PacketFilter extends AutoCloseable {
 
     /// The attempts that an access rule, a device's reach or the [HostPorts] have refused in the
     /// last two minutes. Called on any thread.
-    List<FlowGroup> refusals() throws IOException;
+    ///
+    /// @return each with the time in nanoseconds at which this node first saw it
+    Map<FlowGroup, Long> refusals() throws IOException;
 
     /// The [#drops], and the lack of NAT. Called on any thread.
     default List<Diagnosis> problems() {

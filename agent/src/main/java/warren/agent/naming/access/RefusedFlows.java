@@ -2,10 +2,9 @@
 package warren.agent.naming.access;
 
 import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +23,21 @@ public record RefusedFlows(LiveMap map, PacketFilter filter, Supplier<Admissions
     /// Containers and devices have their IPv4 addresses, and this host has its node address. Omits
     /// what the rules admit by now, because the first packet of a new client can arrive before its
     /// grant.
-    public Set<FlowGroup> read() throws IOException {
-        List<FlowGroup> recorded = filter.refusals();
+    ///
+    /// @return see [PacketFilter#refusals]
+    public Map<FlowGroup, Long> read() throws IOException {
+        Map<FlowGroup, Long> recorded = filter.refusals();
         if (recorded.isEmpty()) {
-            return Set.of();
+            return Map.of();
         }
         NetworkMap now = map.get();
         IpAddress self = NodeAddress.of(now.cluster().id(), now.own().id());
         AccessFilters filters = admissions.get().filters();
         Map<IpAddress, AccessFilters.Target> targets = byAddress(filters.targets());
         Map<IpAddress, AccessFilters.Target> limited = byAddress(filters.limited());
-        Set<FlowGroup> all = new LinkedHashSet<>();
-        for (FlowGroup each : recorded) {
+        Map<FlowGroup, Long> all = new LinkedHashMap<>();
+        for (var refusal : recorded.entrySet()) {
+            FlowGroup each = refusal.getKey();
             IpAddress client = now.inOverlay(each.client());
             IpAddress server = now.inOverlay(each.server());
             if (client == null) {
@@ -44,10 +46,10 @@ public record RefusedFlows(LiveMap map, PacketFilter filter, Supplier<Admissions
             if (server == null
                     || server.equals(self)
                     || server.equals(now.local().addresses().host())) {
-                all.add(each.between(client, self));
+                all.put(each.between(client, self), refusal.getValue());
             } else if (!admits(
                     targets.get(server), limited.get(client), each.between(client, server))) {
-                all.add(each.between(client, server));
+                all.put(each.between(client, server), refusal.getValue());
             }
         }
         return all;

@@ -51,16 +51,30 @@ public final class AddressNames {
 
     /// @param address see [NetworkMap#inOverlay]
     public Label label(IpAddress address) {
-        return labels.computeIfAbsent(address, this::findLabel);
+        return labels.computeIfAbsent(address, it -> label(it, known.owner(it)));
     }
 
-    private Label findLabel(IpAddress address) {
-        KnownAddresses.Owner owner = known.owner(address);
+    /// Like [#label], for a packet that was sent at some time since then. The label is the address
+    /// if containers with different names have had the address meanwhile.
+    public Label labelSince(IpAddress address, long sinceNanos) {
+        List<Label> all =
+                known.ownersSince(address, sinceNanos).stream()
+                        .map(it -> label(address, it))
+                        .distinct()
+                        .toList();
+        Label now = all.isEmpty() ? label(address) : all.getFirst();
+        return all.size() <= 1
+                ? now
+                : new Label(
+                        address.toString(), ConnectionSummary.Kind.UNKNOWN, now.network, now.node);
+    }
+
+    private Label label(IpAddress address, KnownAddresses.Owner owner) {
         NodeRef node = known.node(address);
         String name =
                 node != null && owner.kind() == ConnectionSummary.Kind.NODE
                         ? node.name()
-                        : ruleName(address, null);
+                        : ruleName(owner, null);
         return new Label(
                 Objects.requireNonNullElse(name, address.toString()),
                 owner.kind(),
@@ -105,13 +119,15 @@ public final class AddressNames {
                 server != null
                         && hides(known.owner(server).names().service(), names.service(), service);
         boolean isOnWorker = map.isOtherWorker(owner.node()); // its project gives it no right
+        // Another project's job may have the same name, and not be running now.
         if (!isHidden
                 && (isOnWorker
-                        || isUnambiguous(
-                                new Service(
-                                        service,
-                                        names.service(),
-                                        networkAround(names.address()))))) {
+                        || (!names.isOneOff()
+                                && isUnambiguous(
+                                        new Service(
+                                                service,
+                                                names.service(),
+                                                networkAround(names.address())))))) {
             return valid(service);
         }
         String project = names.projectName();
@@ -143,6 +159,18 @@ public final class AddressNames {
             }
         }
         return best == null ? ruleName(server, null) : best;
+    }
+
+    /// The name in the form `SERVICE.PROJECT`; null unless it is the Compose service of this
+    /// container.
+    public @Nullable String qualified(String name, IpAddress container) {
+        KnownAddresses.Owner owner = known.owner(container);
+        String project = owner.names().projectName();
+        return project != null
+                        && name.equals(owner.names().serviceName())
+                        && !map.isOtherWorker(owner.node())
+                ? valid(name + "." + project)
+                : null;
     }
 
     /// The containers that a client of the server's names may also end up at, now or after `warren

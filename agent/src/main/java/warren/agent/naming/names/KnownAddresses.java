@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,8 +90,21 @@ public final class KnownAddresses {
 
     /// The containers and devices that have recently had the address on the node that owns it now.
     List<Owner> formerOwners(IpAddress address) {
+        return formerOwners(address, _ -> true);
+    }
+
+    /// Those that have had the address at any time since then, including the present one.
+    List<Owner> ownersSince(IpAddress address, long sinceNanos) {
+        return Stream.concat(
+                        Stream.of(owner(address)).filter(Owner::isRunning),
+                        formerOwners(address, it -> it.goneNanos() - sinceNanos >= 0).stream())
+                .toList();
+    }
+
+    private List<Owner> formerOwners(IpAddress address, Predicate<FormerContainers.Former> test) {
         NodeId node = map.nodeAt(address);
         return former.getOrDefault(address, List.of()).stream()
+                .filter(test)
                 .filter(it -> node == null || node.equals(it.node().id()))
                 .map(
                         it ->

@@ -76,6 +76,11 @@ public record PublishedContainer(IpAddress address, List<String> names) {
         return names.size() == 1 && names.getFirst().equals(NamedAddress.ofTitle(nodeName));
     }
 
+    /// Whether `docker compose run` has started the container.
+    boolean isOneOff() {
+        return names.stream().anyMatch(it -> !it.equals(NameEncoding.withoutRulesMarker(it)));
+    }
+
     boolean isExposed() {
         return names.contains(NameEncoding.EXPOSED);
     }

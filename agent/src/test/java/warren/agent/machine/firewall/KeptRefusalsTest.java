@@ -4,6 +4,7 @@ package warren.agent.machine.firewall;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import warren.net.IpAddress;
@@ -17,8 +18,9 @@ final class KeptRefusalsTest {
     @Test
     void aRefusalOutlastsAReloadButNotItsTwoMinutes() {
         var kept = new KeptRefusals();
-        assertEquals(ONE, kept.update(ONE, 0));
-        assertEquals(ONE, kept.update(List.of(), TimeUnit.SECONDS.toNanos(119)));
-        assertEquals(List.of(), kept.update(List.of(), TimeUnit.SECONDS.toNanos(121)));
+        assertEquals(Map.of(ONE.getFirst(), 0L), kept.update(ONE, 0));
+        assertEquals(
+                Map.of(ONE.getFirst(), 0L), kept.update(List.of(), TimeUnit.SECONDS.toNanos(119)));
+        assertEquals(Map.of(), kept.update(List.of(), TimeUnit.SECONDS.toNanos(121)));
     }
 }

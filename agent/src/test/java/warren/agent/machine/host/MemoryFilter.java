@@ -3,6 +3,8 @@ package warren.agent.machine.host;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +40,7 @@ public final class MemoryFilter implements PacketFilter {
     /// The containers whose open connections were handed to conntrack.
     public final List<String> tracked = new ArrayList<>();
     /// What the ruleset has recently refused.
-    public final List<FlowGroup> refusals = new ArrayList<>();
+    public final Map<FlowGroup, Long> refusals = Collections.synchronizedMap(new LinkedHashMap<>());
 
     private Runnable onLoad = () -> {};
     private List<BypassedChain> chains = List.of();
@@ -178,8 +180,8 @@ public final class MemoryFilter implements PacketFilter {
     }
 
     @Override
-    public List<FlowGroup> refusals() {
-        return List.copyOf(refusals);
+    public Map<FlowGroup, Long> refusals() {
+        return new LinkedHashMap<>(refusals);
     }
 
     public void onLoad(Runnable action) {
