@@ -3,6 +3,8 @@ package warren.cli;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
+import warren.control.NetworkRule;
 import warren.control.PromoteRequest;
 import warren.control.Promotion;
 import warren.control.Routes;
@@ -53,8 +55,32 @@ final class PromoteCommand {
                     "version 0.3.0 cannot withhold a name, so clients on that version also reach the container on %s until you stop it"
                             .formatted(String.join(", ", result.olderNodes())));
         }
+        String project = arguments.value(PROJECT);
+        if (project != null) {
+            warnOfProjectRules(result, project.toLowerCase(Locale.ROOT), console);
+        }
         console.out().println(arguments.has(Option.JSON) ? result.jsonText() : text(result));
         return Exit.DONE;
+    }
+
+    /// A rule for `db.shop` does not follow the name to a container outside that project.
+    private static void warnOfProjectRules(Promotion result, String project, Console console)
+            throws IOException {
+        List<NetworkRule> rules = console.agent().call(Routes.ACCESS);
+        String own = result.container();
+        for (NetworkRule rule : rules) {
+            if (result.names().stream().anyMatch(it -> rule.name().equals(it + "." + project))
+                    && rules.stream()
+                            .noneMatch(
+                                    it ->
+                                            it.network().equals(rule.network())
+                                                    && it.name().equalsIgnoreCase(own))) {
+                console.warn(
+                        "the rule `%s` for %s applies only to that Compose service. Unless %s belongs to it, run `warren access set %3$s RULE --network %4$s`, and name each client with its project, as in web.%5$s"
+                                .formatted(
+                                        rule.allow(), rule.name(), own, rule.network(), project));
+            }
+        }
     }
 
     private static String text(Promotion result) {
