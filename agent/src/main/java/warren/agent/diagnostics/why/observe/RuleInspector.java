@@ -148,6 +148,12 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
                             List.of(names.hiddenTitleOf(source))));
         }
         String project = Objects.requireNonNullElse(target.project(), "");
+        if (service != null
+                && project.isEmpty()) { // the plain name would mean every project's service
+            return refusal.denied(
+                    Objects.requireNonNullElse(
+                            names.addresses().ruleName(source, target.address()), service));
+        }
         if (service == null
                 || !names.hasService(project, service)
                 || !names.isInOtherProject(source, project)) {

@@ -19,10 +19,12 @@ import warren.agent.membership.map.SharedSubnets;
 import warren.agent.membership.member.GossipLoop;
 import warren.agent.membership.member.MembersView;
 import warren.agent.membership.member.NodeLookup;
+import warren.agent.naming.names.KnownAddresses;
 import warren.agent.naming.names.NameView;
 import warren.agent.naming.names.Names;
 import warren.cluster.node.ContainerNetwork;
 import warren.cluster.node.Member;
+import warren.cluster.node.NamedAddress;
 import warren.cluster.node.NodeAddress;
 import warren.cluster.node.NodeId;
 import warren.cluster.node.NodeRecord;
@@ -79,11 +81,20 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
         return List.of();
     }
 
-    /// Like [#find], but also accepts the names that a worker's limits hide. A client needs no name
+    /// Like [#find], but also accepts `SERVICE.PROJECT` and the names that a worker's limits hide.
+    /// A client needs no name
     /// in DNS.
     public List<Target> findSources(String wanted) throws RefusedException {
         List<Target> found = find(wanted);
-        return found.isEmpty() ? distinct(replicasAt(names.hiddenAt(wanted), wanted)) : found;
+        if (!found.isEmpty()) {
+            return found;
+        }
+        List<IpAddress> addresses = new ArrayList<>(names.hiddenAt(wanted));
+        KnownAddresses known = names.addresses().known();
+        known.find(NamedAddress.ofTitle(wanted)).stream()
+                .filter(known::hasOwnTable)
+                .forEach(addresses::add);
+        return distinct(replicasAt(addresses, wanted));
     }
 
     private List<Target> distinct(List<Target> attachments) {
