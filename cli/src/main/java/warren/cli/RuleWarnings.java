@@ -81,7 +81,7 @@ final class RuleWarnings {
         }
         if (!seen.doubtful().isEmpty()) {
             all.add(
-                    "several containers have had the address of a client of %s in quick succession. Add those of these entries that are real clients: %s"
+                    "it is not certain which containers have connected to %s, because addresses are reused. Watch again in two minutes, or add those of these entries that are real clients: %s"
                             .formatted(name, SuggestedRules.rule(seen.doubtful())));
         }
         if (!seen.alsoAdmitted.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
+import warren.control.ConnectionSummary;
 import warren.control.ContainerRule;
 import warren.control.Diagnosis;
 import warren.control.MissingNode;
@@ -128,7 +129,32 @@ final class SuggestedRules {
                     }
                     all.computeIfAbsent(subject, _ -> new SeenClients()).add(seen);
                 });
+        addStandbys(all);
         return all;
+    }
+
+    /// A client that shares a name with its server is a standby, and gets the server's clients at a
+    /// failover. The server's rule covers it, unless several projects have that name.
+    private static void addStandbys(Map<Subject, SeenClients> all) {
+        Map.copyOf(all)
+                .forEach(
+                        (subject, seen) -> {
+                            for (ConnectionSummary.End each : List.copyOf(seen.alternatives)) {
+                                if (subject.name.contains(".")
+                                        && seen.entries.stream()
+                                                .anyMatch(it -> it.client().equals(each.name()))) {
+                                    SeenClients standby =
+                                            all.computeIfAbsent(
+                                                    new Subject(subject.network, each.name()),
+                                                    _ -> new SeenClients());
+                                    standby.containers.add(each);
+                                    seen.entries.stream()
+                                            .filter(it -> !it.client().equals(each.name()))
+                                            .forEach(standby.entries::add);
+                                    all.values().forEach(it -> it.alternatives.remove(each));
+                                }
+                            }
+                        });
     }
 
     private static boolean isOtherMeaning(Meaning other, Meaning own) {

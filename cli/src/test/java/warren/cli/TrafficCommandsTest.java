@@ -423,7 +423,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                                 List.of())));
         assertEquals(
                 """
-                warning: several containers have had the address of a client of pg in quick succession. Add those of these entries that are real clients: job:5432/tcp
+                warning: it is not certain which containers have connected to pg, because addresses are reused. Watch again in two minutes, or add those of these entries that are real clients: job:5432/tcp
                 warning: a container is named both pg and store, so it admits only what both rules admit. Add the entries of pg to the rule for store
                 warning: the rule for pg does not cover standby, although they share a name. If clients can end up there, as after `warren promote`, admit the same clients there
                 warren: these rules may refuse some of the connections that were seen
@@ -471,5 +471,46 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 warren access set db api:5432/tcp --network backend
                 """,
                 out.toString(UTF_8));
+    }
+
+    @Test
+    void aStandbyGetsTheClientsOfTheDatabaseThatItConnectsTo() {
+        var standby =
+                List.of(
+                        new ConnectionSummary.End(
+                                "standby",
+                                ConnectionSummary.Kind.CONTAINER,
+                                "10.100.0.9",
+                                List.of()));
+        var prod =
+                new ClientReport.Server(
+                        "db.prod",
+                        null,
+                        "backend",
+                        List.of(),
+                        standby,
+                        List.of(entry("api.prod:5432/tcp"), entry("standby:5432/tcp")),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of());
+        var test =
+                new ClientReport.Server(
+                        "db.test",
+                        null,
+                        "backend",
+                        List.of(),
+                        standby,
+                        List.of(entry("api.test:5432/tcp")),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of());
+
+        assertEquals(Exit.DONE, print(new ClientReport(List.of(prod, test), List.of())));
+        assertEquals(
+                "warren access set standby api.prod:5432/tcp --network backend",
+                out.toString(UTF_8).lines().toList().getLast());
+        assertEquals("", err.toString(UTF_8));
     }
 }

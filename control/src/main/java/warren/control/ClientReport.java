@@ -19,8 +19,8 @@ public record ClientReport(List<Server> servers, List<MissingNode> missing) impl
     /// @param containers those that have the name; for `*`, all containers of the network
     /// @param alternatives the other containers that share a name with one of them, such as a
     ///     standby
-    /// @param possible the entries of containers that have had a client's address in quick
-    ///     succession, so that it is unknown which of them has connected
+    /// @param possible the entries of containers that have had a client's address, if it is not
+    ///     certain which container has connected
     /// @param alsoAdmitted the names of the containers that were not seen, but share the name of an
     ///     [Entry]
     /// @param unnamed the traffic that no [Entry] can admit

@@ -3,6 +3,7 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.agent.node.Workers.assertRefused;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeAddress;
 import warren.control.AccessRequest;
+import warren.control.Attempt;
 import warren.control.ClientReport;
 import warren.control.ConnectionReport;
 import warren.control.ConnectionSummary;
@@ -32,6 +34,8 @@ import warren.control.MissingNode;
 import warren.control.NetworkRequest;
 import warren.control.NodeRequest;
 import warren.control.Routes;
+import warren.control.WhyRequest;
+import warren.control.WhyResult;
 import warren.linux.conntrack.Flow;
 import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
@@ -588,5 +592,35 @@ final class ConnectionsTest extends TrafficFixture {
         assertEquals(
                 List.of("standby"),
                 qualified.alternatives().stream().map(ConnectionSummary.End::name).toList());
+    }
+
+    @Test
+    void aConnectionThatOnlyTheServerHasIsNotCertainlyItsClients() throws IOException {
+        IpAddress db = run(admin, "db");
+        connect(run(second, "web"), db, TCP, 5432);
+        var stale = new Flow(TCP, run(second, "innocent"), 40_000, db, 5432);
+        track(db, entry(stale, stale.reversed(), true));
+
+        assertEquals(List.of("web:5432/tcp"), entries("db"));
+        assertEquals(
+                List.of(new ClientReport.Entry("innocent", 5432, "tcp")),
+                servers("db").getFirst().possible());
+
+        second.powerOff();
+        assertEquals(List.of("innocent:5432/tcp", "web:5432/tcp"), entries("db"));
+    }
+
+    @Test
+    void whyTakesAndAdvisesTheNamesOfTheList() throws IOException {
+        admin.up("prod-api-1", false);
+        admin.up("test-api-1", false);
+        run(admin, "standby");
+        setRule("standby", "none");
+
+        WhyResult why =
+                admin.agent.daemon().call(Routes.WHY, new WhyRequest("api.prod", "standby:5432"));
+
+        assertEquals(List.of("prod-api-1"), why.attempts().stream().map(Attempt::source).toList());
+        assertTrue(why.verdict().contains("warren access set standby api.prod:5432"), why::verdict);
     }
 }

@@ -129,10 +129,9 @@ final class RouteJsonTest {
         IpAddress db = IpAddress.parse(b.status().containers().getFirst().address());
         IpAddress web = IpAddress.parse(a.status().containers().getFirst().address());
         var request = new Flow(TrafficFixture.TCP, web, 40_000, db, 5432);
-        b.host()
-                .namespaces()
-                .conntrack
-                .put(db, List.of(TrafficFixture.entry(request, request.reversed(), true)));
+        var table = List.of(TrafficFixture.entry(request, request.reversed(), true));
+        a.host().namespaces().conntrack.put(web, table);
+        b.host().namespaces().conntrack.put(db, table);
         b.host()
                 .filter()
                 .refusals

@@ -18,8 +18,7 @@ import warren.net.IpAddress;
 /// flags (1) | client (4 or 16) | server (4 or 16) | port (2) | varint connections | varint bytes
 /// ```
 ///
-/// Bits 0 and 1 of the flags have the protocol. Bits 2 and 3 have the [Source], and bits 4 and 5
-/// mark a
+/// Bits 0 and 1 of the flags have the protocol, and bits 2 and 3 the [Source]. Bits 4 and 5 mark a
 /// client or server with an IPv6 address.
 ///
 /// @param connections 0 for refusals, and for a client's datagrams that got no reply

@@ -22,10 +22,12 @@ import warren.net.IpAddress;
 ///
 /// @param flows by the address of the server
 /// @param ofFormerClients likewise; see [TrafficSurvey.Result]
+/// @param unconfirmed see [TrafficSurvey#unconfirmed]
 record InboundTraffic(
         AddressNames names,
         Map<IpAddress, List<FlowCount>> flows,
-        Map<IpAddress, List<FlowCount>> ofFormerClients) {
+        Map<IpAddress, List<FlowCount>> ofFormerClients,
+        Set<FlowGroup> unconfirmed) {
     private static final Comparator<ClientReport.Entry> ORDER =
             Comparator.comparing(ClientReport.Entry::client)
                     .thenComparingInt(ClientReport.Entry::port)
@@ -81,6 +83,7 @@ record InboundTraffic(
                         .map(ClientReport.Entry::client)
                         .distinct()
                         .flatMap(it -> names.known().find(it).stream())
+                        .filter(it -> !found.servers.contains(it))
                         .map(names::label)
                         .filter(
                                 it ->
@@ -142,7 +145,7 @@ record InboundTraffic(
                 refused.add(each);
             } else if (client != null && flow.port() != 0) {
                 labels.add(names.label(flow.client()).name());
-                entries.add(entry(client, flow));
+                (unconfirmed.contains(flow) ? possible : entries).add(entry(client, flow));
             } else if (names.label(flow.client()).kind() != ConnectionSummary.Kind.UNKNOWN
                     || !addFormer(each)) {
                 unnamed.add(each);

@@ -38,12 +38,18 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         if (servers.isEmpty()) {
             throw whyNoServer(name, only, names).refusal();
         }
-        TrafficSurvey.Result seen = trafficOf(servers, names);
+        return report(name, servers, trafficOf(servers, names));
+    }
+
+    private ClientReport report(String name, List<IpAddress> servers, TrafficSurvey.Result seen) {
+        boolean isAll = name.equals(AppliedRule.DEFAULT);
+        AddressNames names = seen.names();
         var inbound =
                 new InboundTraffic(
                         names,
                         relevant(seen.flows(), names),
-                        relevant(seen.ofFormerClients(), names));
+                        relevant(seen.ofFormerClients(), names),
+                        survey.unconfirmed(seen.flows(), names.known()));
         List<ClientReport.Server> all = new ArrayList<>();
         servers.stream()
                 .collect(
@@ -90,10 +96,10 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         // A device has no table, so its clients' nodes have to be asked.
         if (servers.stream()
                 .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE)) {
-            return survey.run(survey.allNodes(), null, names.known());
+            return survey.run(survey.allNodes(), null);
         }
         Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
-        return survey.run(tables.keySet(), tables, names.known());
+        return survey.run(tables.keySet(), tables);
     }
 
     /// By the address of the server.

@@ -26,7 +26,7 @@ public final class TrafficFeature implements Feature {
     public TrafficFeature(DiagnosticClient client, NetworkChoice choice, RefusedFlows refusals) {
         var reader = new TrafficReader(client, refusals, choice.names()::addresses);
         this.choice = choice;
-        this.survey = new TrafficSurvey(client, reader);
+        this.survey = new TrafficSurvey(client, reader, choice.names()::addresses);
         this.pages = new TrafficPages(reader);
     }
 
@@ -48,8 +48,9 @@ public final class TrafficFeature implements Feature {
         choice.awaitFirstSync();
         AddressNames names = choice.names().addresses();
         if (name == null) {
-            TrafficSurvey.Result all = survey.run(survey.allNodes(), null, names.known());
-            return new ConnectionReport(ConnectionSummaries.of(all.flows(), names), all.missing());
+            TrafficSurvey.Result all = survey.run(survey.allNodes(), null);
+            return new ConnectionReport(
+                    ConnectionSummaries.of(all.flows(), all.names()), all.missing());
         }
         Set<IpAddress> named = Set.copyOf(names.known().findWithNodes(name));
         if (named.isEmpty()) {
@@ -59,10 +60,7 @@ public final class TrafficFeature implements Feature {
         // what they have refused it.
         boolean hasTables = named.stream().allMatch(names.known()::hasOwnTable);
         TrafficSurvey.Result seen =
-                survey.run(
-                        survey.allNodes(),
-                        hasTables ? names.known().byNode(named) : null,
-                        names.known());
+                survey.run(survey.allNodes(), hasTables ? names.known().byNode(named) : null);
         List<FlowCount> flows =
                 seen.flows().stream()
                         .filter(
@@ -70,6 +68,6 @@ public final class TrafficFeature implements Feature {
                                         named.contains(it.group().client())
                                                 || named.contains(it.group().server()))
                         .toList();
-        return new ConnectionReport(ConnectionSummaries.of(flows, names), seen.missing());
+        return new ConnectionReport(ConnectionSummaries.of(flows, seen.names()), seen.missing());
     }
 }

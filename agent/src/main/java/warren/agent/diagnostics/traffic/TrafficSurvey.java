@@ -10,14 +10,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.diagnostics.remote.DiagnosticClient;
 import warren.agent.diagnostics.remote.Request;
+import warren.agent.machine.container.Ports;
 import warren.agent.machine.firewall.FlowGroup;
 import warren.agent.membership.map.NetworkMap;
+import warren.agent.naming.names.AddressNames;
 import warren.agent.naming.names.KnownAddresses;
 import warren.cluster.node.Capability;
 import warren.cluster.node.Member;
@@ -28,7 +32,13 @@ import warren.control.TrafficPage;
 import warren.net.IpAddress;
 
 /// Collects the recent traffic of several nodes. Thread-safe; blocks.
-record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
+record TrafficSurvey(
+        DiagnosticClient client, TrafficReader reader, Supplier<AddressNames> addresses) {
+    /// How long to wait for the names of a client that has just started.
+    private static final long NAMES_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
+
+    private static final long NAMES_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /// With a round trip of 200 ms, 1000 nodes take about three seconds.
     private static final int THREADS = 64;
 
@@ -46,9 +56,15 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
 
     private static final int FEW_FLOWS = 40;
 
+    /// @param names as of the end of the survey
     /// @param ofFormerClients the traffic from an address before its running container got it
     record Result(
-            List<FlowCount> flows, List<FlowCount> ofFormerClients, List<MissingNode> missing) {}
+            AddressNames names,
+            List<FlowCount> flows,
+            List<FlowCount> ofFormerClients,
+            List<MissingNode> missing) {}
+
+    private record Answers(List<FlowCount> flows, List<MissingNode> missing) {}
 
     /// This node and its peers, except ephemeral nodes that have vanished.
     List<NodeId> allNodes() {
@@ -59,32 +75,83 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
                 .toList();
     }
 
+    /// Omits the traffic of addresses that change hands meanwhile. The next survey lists it.
+    ///
     /// @param tables for each node, the containers whose tables it reads; null for all of them
-    Result run(
-            Collection<NodeId> nodes,
-            @Nullable Map<NodeId, List<IpAddress>> tables,
-            KnownAddresses known) {
+    Result run(Collection<NodeId> nodes, @Nullable Map<NodeId, List<IpAddress>> tables) {
+        long startNanos = client.host().nanoTime();
+        KnownAddresses before = addresses.get().known();
         // The other ends' tables may still have the traffic of an address's previous container.
-        Set<IpAddress> reused = known.reused();
-        Map<NodeId, List<IpAddress>> more = known.byNode(reused);
+        Set<IpAddress> reused = before.reused();
+        Map<NodeId, List<IpAddress>> more = before.byNode(reused);
         if (tables != null) {
             tables.forEach(
                     (node, own) -> more.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(own));
         }
-        Result all =
+        Answers all =
                 ask(
                         Stream.concat(nodes.stream(), more.keySet().stream()).distinct().toList(),
                         tables == null ? null : more);
+        AddressNames names = namesOfClients(all.flows);
+        Set<IpAddress> changed = new HashSet<>(names.known().reused());
+        changed.removeAll(reused);
+        changed.addAll(names.known().vacatedSince(startNanos));
         Map<Boolean, List<FlowCount>> byAge =
                 all.flows.stream()
                         .filter(it -> it.refused() || it.connections() > 0)
+                        .filter(
+                                it ->
+                                        !changed.contains(it.group().client())
+                                                && !changed.contains(it.group().server()))
                         .collect(Collectors.partitioningBy(it -> isInherited(it, reused)));
         return new Result(
+                names,
                 byAge.getOrDefault(false, List.of()),
                 byAge.getOrDefault(true, List.of()).stream()
                         .filter(it -> it.source() == FlowCount.Source.SERVER)
                         .toList(),
                 all.missing);
+    }
+
+    private AddressNames namesOfClients(List<FlowCount> flows) {
+        List<IpAddress> clients = flows.stream().map(it -> it.group().client()).distinct().toList();
+        boolean _ =
+                client.host()
+                        .await(
+                                () ->
+                                        clients.stream()
+                                                .noneMatch(addresses.get().known()::awaitsNames),
+                                NAMES_POLL_NANOS,
+                                NAMES_TIMEOUT_NANOS);
+        return addresses.get();
+    }
+
+    /// The TCP traffic that its client's own table lacks. A server keeps an idle connection for
+    /// days
+    /// after its client has crashed, and another container may have the client's address by then.
+    Set<FlowGroup> unconfirmed(List<FlowCount> flows, KnownAddresses known) {
+        Set<FlowGroup> all =
+                flows.stream()
+                        .filter(it -> it.source() == FlowCount.Source.SERVER)
+                        .map(FlowCount::group)
+                        .filter(
+                                it ->
+                                        it.protocol() == Ports.Protocol.TCP
+                                                && known.hasOwnTable(it.client()))
+                        .collect(Collectors.toCollection(HashSet::new));
+        Map<NodeId, List<IpAddress>> tables =
+                known.byNode(all.stream().map(FlowGroup::client).distinct().toList());
+        Answers clients = ask(List.copyOf(tables.keySet()), tables);
+        clients.flows.stream()
+                .filter(
+                        it ->
+                                it.source() == FlowCount.Source.CLIENT
+                                        || it.source() == FlowCount.Source.BOTH)
+                .forEach(it -> all.remove(it.group()));
+        Set<String> silent =
+                clients.missing.stream().map(MissingNode::id).collect(Collectors.toSet());
+        all.removeIf(it -> silent.contains(String.valueOf(client.map().get().nodeAt(it.client()))));
+        return all;
     }
 
     /// Whether one end has a reused address, and its own table lacks the traffic.
@@ -96,7 +163,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
         };
     }
 
-    private Result ask(List<NodeId> nodes, @Nullable Map<NodeId, List<IpAddress>> tables) {
+    private Answers ask(List<NodeId> nodes, @Nullable Map<NodeId, List<IpAddress>> tables) {
         NetworkMap map = client.map().get();
         var total = new AtomicInteger();
         long survey = client.host().random().nextLong();
@@ -128,7 +195,7 @@ record TrafficSurvey(DiagnosticClient client, TrafficReader reader) {
             }
         }
         missing.sort(Comparator.comparing(MissingNode::name));
-        return new Result(merge(map, answers), List.of(), missing);
+        return new Answers(merge(map, answers), missing);
     }
 
     private static MissingNode.Reason silence(@Nullable Member member) {

@@ -137,9 +137,8 @@ public final class AddressNames {
     }
 
     /// The name for the rule of a server; null if no name is usable. Clients of a shared name may
-    /// end up at each of
-    /// its containers, including a standby, so the most widely shared name is best. Outside
-    /// Compose, any alias is better than the container's own name.
+    /// end up at each of its containers, including a standby, so the most widely shared name is
+    /// best. Outside Compose, any alias is better than the container's own name.
     public @Nullable String subjectName(IpAddress server) {
         PublishedContainer names = known.owner(server).names();
         String service = names.serviceName();

@@ -236,6 +236,19 @@ public final class KnownAddresses {
                         || owner.kind == ConnectionSummary.Kind.EXPOSED);
     }
 
+    /// Whether a container is attached at the address, and its names will follow.
+    public boolean awaitsNames(IpAddress address) {
+        return owner(address).names.awaitsNames();
+    }
+
+    /// The addresses that a container or device has given up since then.
+    public List<IpAddress> vacatedSince(long nanos) {
+        return former.entrySet().stream()
+                .filter(it -> it.getValue().getFirst().goneNanos() - nanos > 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /// The addresses of running containers that another container has had until recently.
     public Set<IpAddress> reused() {
         return former.keySet().stream().filter(this::hasOwnTable).collect(Collectors.toSet());
