@@ -49,13 +49,7 @@ final class RuleWarnings {
                     seen.unnamed
                             .list()
                             .forEach(it -> all.add(whyNotAdmitted(it, subject.isDefault())));
-                    for (ConnectionSummary each : seen.refused.list()) {
-                        all.add(
-                                "%s was refused at %s, and stays refused"
-                                        .formatted(
-                                                ConnectionsCommand.title(each.client()),
-                                                destination(each)));
-                    }
+                    all.addAll(aboutRefusals(seen));
                 });
         return all.stream().distinct().toList();
     }
@@ -122,6 +116,25 @@ final class RuleWarnings {
                                             NAMES_SHOWN)));
         }
         return all;
+    }
+
+    /// One sentence for each client, because a port scan has many refusals.
+    private static List<String> aboutRefusals(SeenClients seen) {
+        return seen.refused.list().stream()
+                .collect(
+                        Collectors.groupingBy(
+                                it -> ConnectionsCommand.title(it.client()),
+                                TreeMap::new,
+                                Collectors.mapping(RuleWarnings::destination, Collectors.toList())))
+                .entrySet()
+                .stream()
+                .map(
+                        it ->
+                                "%s was refused at %s, and stays refused"
+                                        .formatted(
+                                                it.getKey(),
+                                                NameList.of(it.getValue(), NAMES_SHOWN)))
+                .toList();
     }
 
     private static List<String> clients(SeenClients seen, Predicate<ClientReport.Entry> test) {

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
 import warren.control.ContainerRule;
 import warren.control.Diagnosis;
 import warren.control.MissingNode;
+import warren.control.text.NameList;
 import warren.control.text.RuleText;
 import warren.control.text.ShellText;
 
@@ -47,6 +49,7 @@ final class SuggestedRules {
     /// The nodes that every list has lacked; null before the first list.
     private @Nullable Set<MissingNode> neverComplete;
 
+    private final Set<String> restarted = new TreeSet<>();
     private boolean hasFailed;
 
     /// @param inForce the containers' rules at the start of the watch
@@ -61,6 +64,7 @@ final class SuggestedRules {
                             new Subject(server.network(), server.name()), server.qualifiedName());
             byMeaning.computeIfAbsent(meaning, _ -> new SeenClients()).add(server);
         }
+        restarted.addAll(report.restarted());
         missing.addAll(report.missing());
         if (neverComplete == null) {
             neverComplete = new HashSet<>(report.missing());
@@ -106,6 +110,12 @@ final class SuggestedRules {
         // If a server's rule is refused, the rule for `*` must not close that server.
         console.out().println(String.join(" &&\n", commands));
         console.printWarnings(gaps());
+        if (!restarted.isEmpty()) {
+            console.printWarnings(
+                    List.of(
+                            "a job that ended just before the restart of %s may be missing; if so, watch again"
+                                    .formatted(NameList.of(restarted, 10))));
+        }
         console.printWarnings(new RuleWarnings(inForce, servers).list());
         if (servers.values().stream().anyMatch(SeenClients::cutsOff)) {
             console.printError("these rules may refuse some of the connections that were seen");

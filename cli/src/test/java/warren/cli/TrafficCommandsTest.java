@@ -126,7 +126,10 @@ final class TrafficCommandsTest extends FakeAgentFixture {
         agent.answer(
                 "/v1/access/clients",
                 200,
-                new ClientReport(List.of(server("db", List.of(), "web:5432/tcp")), List.of())
+                new ClientReport(
+                                List.of(server("db", List.of(), "web:5432/tcp")),
+                                List.of(),
+                                List.of())
                         .jsonText());
 
         assertEquals(
@@ -151,11 +154,13 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                                 List.of(
                                         server("web", List.of(), "proxy:80/tcp"),
                                         server("*", List.of())),
-                                List.of(SILENT)),
+                                List.of(SILENT),
+                                List.of()),
                         new ClientReport(
                                 List.of(
                                         server("web", List.of(), "laptop:80/tcp"),
                                         server("db", List.of(), "web:5432/tcp")),
+                                List.of(),
                                 List.of())));
 
         assertEquals(
@@ -175,7 +180,8 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 print(
                         new ClientReport(
                                 List.of(server("db", List.of(), "web:5432/tcp")),
-                                List.of(SILENT))));
+                                List.of(SILENT),
+                                List.of())));
 
         assertEquals("", out.toString(UTF_8));
     }
@@ -190,6 +196,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                 print(
                         new ClientReport(
                                 List.of(server("db", List.of(unnamed), "web:5432/tcp")),
+                                List.of(),
                                 List.of())));
         assertTrue(
                 err.toString(UTF_8).contains("vps (node)") && err.toString(UTF_8).contains(advice),
@@ -285,7 +292,9 @@ final class TrafficCommandsTest extends FakeAgentFixture {
 
         assertEquals(
                 Exit.FAILED,
-                print(new ClientReport(List.of(server("db", List.of(), entries)), List.of())));
+                print(
+                        new ClientReport(
+                                List.of(server("db", List.of(), entries)), List.of(), List.of())));
         assertEquals("", out.toString(UTF_8));
         assertEquals(NetworkEntry.Rule.MAX_LENGTH, RuleText.MAX_NETWORK_LENGTH);
     }
@@ -306,7 +315,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                         List.of(gone),
                         List.of());
 
-        assertEquals(Exit.DONE, print(new ClientReport(List.of(db), List.of())));
+        assertEquals(Exit.DONE, print(new ClientReport(List.of(db), List.of(), List.of())));
         assertTrue(
                 err.toString(UTF_8).matches("(?s).*may also admit .* proxy.blog\\n.* is gone.*"),
                 () -> err.toString(UTF_8));
@@ -351,6 +360,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                                         "web:88/tcp"),
                                 server("*", "backend", ends),
                                 server("*", "quiet", List.of())),
+                        List.of(),
                         List.of()));
 
         assertEquals(Exit.DONE, rules.print(FakeAgent.console(socket, out, err)));
@@ -420,6 +430,7 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                                                 "backend",
                                                 ends.subList(0, 1),
                                                 "app:9000/tcp")),
+                                List.of(),
                                 List.of())));
         assertEquals(
                 """
@@ -461,8 +472,8 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                         server("api.one", List.of(), "cron:80/tcp"));
 
         print(
-                new ClientReport(samples.subList(0, 2), List.of()),
-                new ClientReport(samples.subList(2, 4), List.of()));
+                new ClientReport(samples.subList(0, 2), List.of(), List.of()),
+                new ClientReport(samples.subList(2, 4), List.of(), List.of()));
 
         assertEquals(
                 """
@@ -507,10 +518,24 @@ final class TrafficCommandsTest extends FakeAgentFixture {
                         List.of(),
                         List.of());
 
-        assertEquals(Exit.DONE, print(new ClientReport(List.of(prod, test), List.of())));
+        assertEquals(Exit.DONE, print(new ClientReport(List.of(prod, test), List.of(), List.of())));
         assertEquals(
                 "warren access set standby api.prod:5432/tcp --network backend",
                 out.toString(UTF_8).lines().toList().getLast());
         assertEquals("", err.toString(UTF_8));
+    }
+
+    @Test
+    void aRestartedServerIsAWarning() {
+        assertEquals(
+                Exit.DONE,
+                print(
+                        new ClientReport(
+                                List.of(server("db", List.of(), "web:5432/tcp")),
+                                List.of(),
+                                List.of("db"))));
+        assertEquals(
+                "warning: a job that ended just before the restart of db may be missing; if so, watch again\n",
+                err.toString(UTF_8));
     }
 }

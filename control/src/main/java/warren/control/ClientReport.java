@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// The recent clients of the servers that `warren access suggest` watches.
 ///
 /// @param missing only nodes that run one of the servers
-public record ClientReport(List<Server> servers, List<MissingNode> missing) implements Message {
+/// @param restarted the servers that have just been restarted or replaced, which erases their
+///     conntrack tables
+public record ClientReport(List<Server> servers, List<MissingNode> missing, List<String> restarted)
+        implements Message {
     /// What Docker calls a container without `--name`, such as `happy_turing`.
     public static final Pattern GENERATED_NAME = Pattern.compile("[a-z]+_[a-z]+[0-9]?");
 

@@ -623,4 +623,33 @@ final class ConnectionsTest extends TrafficFixture {
         assertEquals(List.of("prod-api-1"), why.attempts().stream().map(Attempt::source).toList());
         assertTrue(why.verdict().contains("warren access set standby api.prod:5432"), why::verdict);
     }
+
+    @Test
+    void aRestartedServerIsReportedButNotAJobThatHasEnded() throws IOException {
+        run(second, "db");
+        run(second, "job");
+        second.docker.remove("job");
+        second.docker.stop("db");
+        hosts.pass(2);
+        second.docker.start("db");
+        hosts.pass(3);
+
+        assertEquals(
+                List.of("db"),
+                admin.agent
+                        .daemon()
+                        .call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, null))
+                        .restarted());
+    }
+
+    @Test
+    void aProjectThatHasGoneNoLongerSharesAName() throws IOException {
+        IpAddress db = admin.up("shop-db-1", false);
+        second.up("test-db-1", false);
+        connect(run(admin, "web"), db, TCP, 5432);
+        second.docker.remove("test-db-1");
+        hosts.pass(5);
+
+        assertEquals("db.shop", servers("*").getFirst().qualifiedName());
+    }
 }

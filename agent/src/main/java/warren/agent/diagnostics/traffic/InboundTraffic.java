@@ -35,6 +35,7 @@ record InboundTraffic(
 
     /// One element for each name that has clients, and finally one for `*`.
     List<ClientReport.Server> wholeNetwork(String network, List<IpAddress> containers) {
+        Set<IpAddress> running = Set.copyOf(containers);
         Set<String> serverNames = new TreeSet<>();
         List<FlowCount> toUnnamed = new ArrayList<>();
         for (IpAddress each : containers) {
@@ -52,9 +53,7 @@ record InboundTraffic(
                     server(
                             name,
                             network,
-                            names.known().find(name).stream()
-                                    .filter(it -> names.label(it).network().equals(network))
-                                    .toList()));
+                            names.known().find(name).stream().filter(running::contains).toList()));
         }
         List<FlowCount> cutOff = toUnnamed.stream().filter(it -> !it.refused()).toList();
         all.add(

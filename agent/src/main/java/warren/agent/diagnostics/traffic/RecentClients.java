@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AppliedRule;
@@ -26,6 +28,9 @@ import warren.net.IpAddress;
 /// Collects the traffic from which `warren access suggest` derives the rules for a name.
 /// Thread-safe; blocks.
 record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
+
+    /// How long a server may take to run again, and still count as restarted.
+    private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /// Without a network in the request, the name or `*` stands for its containers on all networks.
     ClientReport collect(String name, @Nullable String network) throws RefusedException {
@@ -61,7 +66,17 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                                         isAll
                                                 ? inbound.wholeNetwork(title, own)
                                                 : List.of(inbound.server(name, title, own))));
-        return new ClientReport(all, seen.missing());
+        Set<String> stopped = names.stoppedSince(choice.core().host().nanoTime() - RESTART_NANOS);
+        return new ClientReport(
+                all,
+                seen.missing(),
+                servers.stream()
+                        .filter(names.known()::hasOwnTable)
+                        .map(it -> names.label(it).name())
+                        .filter(stopped::contains)
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
     private static Diagnosis whyNoServer(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.AccessRule;
@@ -80,6 +81,17 @@ public final class AddressNames {
                 owner.kind(),
                 address.isV4() ? networkOf(networkAround(address)) : Names.COMMON_NETWORK,
                 node);
+    }
+
+    /// The labels of the containers that have stopped since then.
+    public Set<String> stoppedSince(long nanos) {
+        return known.vacatedSince(nanos).stream()
+                .flatMap(
+                        address ->
+                                known.ownersSince(address, nanos).stream()
+                                        .filter(it -> !it.isRunning())
+                                        .map(it -> label(address, it).name()))
+                .collect(Collectors.toSet());
     }
 
     public String networkOf(ContainerNetwork network) {
