@@ -127,8 +127,8 @@ record TrafficSurvey(
     }
 
     /// The TCP traffic that its client's own table lacks. A server keeps an idle connection for
-    /// days
-    /// after its client has crashed, and another container may have the client's address by then.
+    /// days after its client has crashed, and another container may have the client's address by
+    /// then.
     Set<FlowGroup> unconfirmed(List<FlowCount> flows, KnownAddresses known) {
         Set<FlowGroup> all =
                 flows.stream()
