@@ -23,13 +23,7 @@ public record ConnectionSummary(
         @Nullable Long bytes)
         implements Message {
     /// Two summaries that are equal in this order describe the same traffic.
-    public static final Comparator<ConnectionSummary> ORDER =
-            Comparator.comparing(ConnectionSummary::client, End.ORDER)
-                    .thenComparing(ConnectionSummary::server, End.ORDER)
-                    .thenComparing(ConnectionSummary::network)
-                    .thenComparingInt(ConnectionSummary::port)
-                    .thenComparing(ConnectionSummary::protocol)
-                    .thenComparing(ConnectionSummary::refused);
+    public static final Comparator<ConnectionSummary> ORDER = ConnectionSummary::compare;
 
     /// The containers that share a name, such as the replicas of a service.
     ///
@@ -38,8 +32,10 @@ public record ConnectionSummary(
     /// @param nodes the names of the nodes that run the containers
     public record End(String name, Kind kind, String address, List<String> nodes)
             implements Message {
-        private static final Comparator<End> ORDER =
-                Comparator.comparing(End::name).thenComparing(End::kind);
+        private int compareTo(End other) {
+            int byName = name.compareTo(other.name);
+            return byName != 0 ? byName : kind.compareTo(other.kind);
+        }
     }
 
     public enum Kind {
@@ -53,5 +49,15 @@ public record ConnectionSummary(
     /// As in `5432/tcp`.
     public String portText() {
         return port == 0 ? protocol : port + "/" + protocol;
+    }
+
+    // Written out because chained comparators are slow without C2.
+    private static int compare(ConnectionSummary first, ConnectionSummary second) {
+        int order = first.client.compareTo(second.client);
+        order = order != 0 ? order : first.server.compareTo(second.server);
+        order = order != 0 ? order : first.network.compareTo(second.network);
+        order = order != 0 ? order : Integer.compare(first.port, second.port);
+        order = order != 0 ? order : first.protocol.compareTo(second.protocol);
+        return order != 0 ? order : Boolean.compare(first.refused, second.refused);
     }
 }

@@ -2,6 +2,7 @@
 package warren.agent.machine.firewall;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Ports;
 import warren.net.IpAddress;
 
@@ -34,5 +35,21 @@ public record FlowGroup(IpAddress client, IpAddress server, Ports.Protocol proto
     /// `tcp`, `udp` or `other`.
     public String protocolName() {
         return protocol.name().toLowerCase(Locale.ROOT);
+    }
+
+    // Written out because the agent runs without C2, where a record's generated methods are slow.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FlowGroup it
+                && port == it.port
+                && protocol == it.protocol
+                && client.equals(it.client)
+                && server.equals(it.server);
+    }
+
+    /// Addresses are consecutive, so a small factor would make many pairs collide.
+    @Override
+    public int hashCode() {
+        return 0x9e3779b1 * (0x9e3779b1 * client.hashCode() + server.hashCode()) + port;
     }
 }
