@@ -67,10 +67,12 @@ final class Table {
     void print(ReportText report) {
         int[] widths = widths();
         int excess = excess(widths, report);
-        Pattern part =
-                excess > 0 && excess(leastWidths(widths, PART), report) > 0 ? SHORT_PART : PART;
         if (excess > 0) {
-            narrow(widths, leastWidths(widths, part), excess);
+            int[] least = leastWidths(widths, PART);
+            narrow(
+                    widths,
+                    excess(least, report) > 0 ? leastWidths(widths, SHORT_PART) : least,
+                    excess);
         }
         StringBuilder text = new StringBuilder();
         appendLine(text, headers, widths);
