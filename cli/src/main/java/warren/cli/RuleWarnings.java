@@ -13,11 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import warren.cli.SuggestedRules.Subject;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
 import warren.control.ContainerRule;
 import warren.control.text.NameList;
+import warren.control.text.RuleText;
 
 /// What an operator should know before running the commands of `warren access suggest`. Not
 /// thread-safe.
@@ -62,8 +64,7 @@ final class RuleWarnings {
                             + name
                             + ", so its rule admits nothing");
         }
-        for (String client :
-                clients(seen, it -> ClientReport.GENERATED_NAME.matcher(it.client()).matches())) {
+        for (String client : clients(seen, it -> RuleText.isGeneratedName(it.client()))) {
             all.add(
                     "the rule for %s names %s. If Docker has generated that name, give the client a name or alias that its next container has too"
                             .formatted(name, client));
@@ -179,7 +180,7 @@ final class RuleWarnings {
     /// The rules in force may admit clients that were silent during the watch.
     private List<String> aboutReplacing(Collection<ConnectionSummary.End> containers, String next) {
         return byRule(containers).entrySet().stream()
-                .filter(it -> !it.getKey().replace(", ", ",").equals(next))
+                .filter(it -> !entries(it.getKey()).equals(entries(next)))
                 .map(
                         it ->
                                 "this replaces the rule `%s` of %s; check that it has no client that was silent"
@@ -187,6 +188,10 @@ final class RuleWarnings {
                                                 it.getKey(),
                                                 NameList.of(it.getValue(), NAMES_SHOWN)))
                 .toList();
+    }
+
+    private static Set<String> entries(String rule) {
+        return Stream.of(rule.split(",")).map(String::strip).collect(Collectors.toSet());
     }
 
     /// The rule for `*` replaces only an earlier rule for `*`.

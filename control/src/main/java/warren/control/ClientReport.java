@@ -2,7 +2,6 @@
 package warren.control;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The recent clients of the servers that `warren access suggest` watches.
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 ///     conntrack tables
 public record ClientReport(List<Server> servers, List<MissingNode> missing, List<String> restarted)
         implements Message {
-    /// What Docker calls a container without `--name`, such as `happy_turing`.
-    public static final Pattern GENERATED_NAME = Pattern.compile("[a-z]+_[a-z]+[0-9]?");
 
     /// What a rule for one name on one network would have to admit.
     ///

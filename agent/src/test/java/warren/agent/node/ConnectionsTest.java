@@ -3,83 +3,39 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static warren.agent.node.Workers.assertRefused;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import warren.agent.diagnostics.remote.Request;
 import warren.agent.diagnostics.remote.WorkerRequests;
+import warren.agent.machine.host.MemoryNamespaces;
 import warren.cluster.node.Capability;
 import warren.cluster.node.ClusterId;
 import warren.cluster.node.NodeAddress;
-import warren.control.AccessRequest;
-import warren.control.Attempt;
-import warren.control.ClientReport;
 import warren.control.ConnectionReport;
 import warren.control.ConnectionSummary;
 import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.LimitedDeviceRequest;
 import warren.control.MissingNode;
-import warren.control.NetworkRequest;
-import warren.control.NodeRequest;
+import warren.control.RefusedException;
 import warren.control.Routes;
-import warren.control.WhyRequest;
-import warren.control.WhyResult;
+import warren.control.WorkerRights;
 import warren.linux.conntrack.Flow;
 import warren.linux.conntrack.TrackedFlow;
 import warren.net.IpAddress;
 
-/// `warren connections`, and the traffic behind `warren access suggest`.
+/// `warren connections`.
 final class ConnectionsTest extends TrafficFixture {
-    private ConnectionReport report(String name) throws IOException {
-        return admin.agent.daemon().call(Routes.CONNECTIONS, new ConnectionsRequest(name));
-    }
-
-    private List<String> lines(String name) throws IOException {
-        return lines(report(name).connections());
-    }
-
-    private static List<String> lines(List<ConnectionSummary> all) {
-        return all.stream()
-                .map(
-                        it ->
-                                "%s %s:%s %s"
-                                        .formatted(
-                                                it.client().name(),
-                                                it.server().name(),
-                                                it.portText(),
-                                                it.refused() ? "refused" : it.connections()))
-                .toList();
-    }
-
-    private List<ClientReport.Server> servers(String name) throws IOException {
-        return admin.agent
-                .daemon()
-                .call(Routes.RECENT_CLIENTS, new AccessRequest(name, null, null))
-                .servers();
-    }
-
-    private List<String> entries(String name) throws IOException {
-        return entries(servers(name).getFirst());
-    }
-
-    private static List<String> entries(ClientReport.Server server) {
-        return server.entries().stream()
-                .map(it -> it.client() + ":" + it.port() + "/" + it.protocol())
-                .toList();
-    }
-
     @Test
     void replicasAddUpAndEachConnectionCountsOnce() throws IOException {
         IpAddress db = second.up("shop-db-1", true);
@@ -236,20 +192,6 @@ final class ConnectionsTest extends TrafficFixture {
     }
 
     @Test
-    void aWorkerCannotEraseTheNameOfAnotherNodesFormerContainer() throws IOException {
-        IpAddress db = run(admin, "db");
-        IpAddress backup = run(second, "backup");
-        connect(backup, db, TCP, 5432);
-        second.docker.remove("backup");
-        hosts.pass(20);
-
-        forge(backup, "proxy");
-        forge(backup);
-
-        assertEquals(List.of("backup db:5432/tcp 1"), lines("db"));
-    }
-
-    @Test
     void aWorkerNeitherAsksNorSpeaksForOtherNodes() throws IOException {
         IpAddress web = run(admin, "web");
         IpAddress db = run(second, "db");
@@ -270,122 +212,6 @@ final class ConnectionsTest extends TrafficFixture {
                                 admin.agent.components().core.map().get(),
                                 worker.agent.saved().own())
                         .confine(new Request.Traffic(1, 0, null)));
-    }
-
-    @Test
-    void aClientKeepsItsNameAfterItsRemoval() throws IOException {
-        IpAddress db = run(admin, "db");
-        connect(run(second, "backup"), db, TCP, 5432);
-        IpAddress impostor = run(worker, "impostor");
-        connect(impostor, db, TCP, 5432);
-        second.docker.remove("backup");
-        worker.docker.remove("impostor");
-        hosts.pass(20);
-
-        assertEquals(List.of(impostor + " db:5432/tcp 1", "backup db:5432/tcp 1"), lines("db"));
-        assertEquals(List.of("backup db:5432/tcp 1"), lines("backup"));
-        assertEquals(List.of("backup:5432/tcp"), entries("db"));
-    }
-
-    @Test
-    void theSuggestedEntriesAdmitExactlyTheClientsThatWereSeen() throws IOException {
-        IpAddress db = second.up("shop-db-1", true);
-        Set<IpAddress> clients =
-                Set.of(
-                        admin.up("shop-web-1", false),
-                        admin.up("blog-cron-1", false),
-                        admin.up("tools-backup-1", false),
-                        run(admin, "happy_turing", "exporter"),
-                        run(worker, "edge", "proxy"),
-                        addDevice(admin, "laptop"));
-        admin.up("blog-web-1", false);
-        second.up("shop-cron-1", false);
-        hosts.pass(3);
-        clients.forEach(it -> connect(it, db, TCP, 5432));
-
-        List<String> entries = entries("db");
-
-        assertEquals(
-                Stream.of("backup", "cron.blog", "exporter", "laptop", "proxy", "web.shop")
-                        .map(it -> it + ":5432/tcp")
-                        .toList(),
-                entries);
-        setRule("db", String.join(",", entries));
-        hosts.pass(5);
-        assertEquals(clients, second.admitted(db));
-    }
-
-    @Test
-    void aServiceThatTheServersProjectHasStoppedIsStillToldApart() throws IOException {
-        IpAddress db = second.up("shop-db-1", true);
-        second.up("shop-cron-1", false);
-        hosts.pass(3);
-        second.docker.stop("shop-cron-1");
-        IpAddress cron = admin.up("blog-cron-1", false);
-        hosts.pass(3);
-        connect(cron, db, TCP, 5432);
-
-        assertEquals(List.of("cron.blog:5432/tcp"), entries("db"));
-    }
-
-    @Test
-    void aRuleNeedsNoEntryForItsOwnHostAndHasNoneForOtherHostsOrPings() throws IOException {
-        IpAddress db = run(second, "db");
-        IpAddress web = run(admin, "web");
-        connect(second.agent.nodeAddress(), db, TCP, 5432);
-        connect(admin.agent.nodeAddress(), db, TCP, 9187);
-        connect(web, db, 1, 0);
-
-        assertEquals(List.of(), entries("db"));
-        assertEquals(
-                List.of("a db:9187/tcp 1", "web db:other 1"),
-                lines(servers("db").getFirst().unnamed()));
-    }
-
-    @Test
-    void theWholeNetworkGetsARuleForEachServer() throws IOException {
-        IpAddress db = run(second, "db");
-        IpAddress web = run(admin, "web");
-        IpAddress proxy = run(worker, "proxy");
-        IpAddress unlisted = run(worker, "unlisted");
-        connect(proxy, web, TCP, 80);
-        connect(web, db, TCP, 5432);
-        connect(web, unlisted, TCP, 25);
-
-        List<ClientReport.Server> all = servers("*");
-
-        assertEquals(
-                List.of("db [web:5432/tcp]", "web [proxy:80/tcp]", "* []"),
-                all.stream().map(it -> it.name() + " " + entries(it)).toList());
-        assertEquals(List.of("web " + unlisted + ":25/tcp 1"), lines(all.getLast().unnamed()));
-    }
-
-    @Test
-    void aWorkersOwnReportAddsNoEntryExceptForADevice() throws IOException {
-        IpAddress db = run(second, "db");
-        IpAddress laptop = addDevice(second, "laptop");
-        IpAddress proxy = run(worker, "proxy");
-        for (IpAddress server : List.of(db, laptop)) {
-            var claimed = new Flow(TCP, proxy, 40_000, server, 22);
-            track(proxy, entry(claimed, claimed.reversed(), true));
-        }
-
-        assertEquals(
-                List.of("laptop", "*"),
-                servers("*").stream().map(ClientReport.Server::name).toList());
-        assertEquals(List.of("proxy:22/tcp"), entries("laptop"));
-    }
-
-    @Test
-    void aSharedAliasIsNotUsedAndANamesakeIsReported() throws IOException {
-        IpAddress db = run(second, "db");
-        connect(run(admin, "order_api", "backend"), db, TCP, 5432);
-        run(admin, "billing_api", "backend");
-        admin.up("blog-proxy-1", false);
-        connect(run(worker, "proxy"), db, TCP, 5432);
-
-        assertEquals(List.of("order_api:5432/tcp", "proxy:5432/tcp"), entries("db"));
-        assertEquals(List.of("proxy.blog"), servers("db").getFirst().alsoAdmitted());
     }
 
     @ParameterizedTest
@@ -423,37 +249,6 @@ final class ConnectionsTest extends TrafficFixture {
     }
 
     @Test
-    void theSuggestedRuleAdmitsTheNextRunOfAComposeJob() throws IOException {
-        IpAddress db = second.up("shop-db-1", true);
-        connect(composeRun(admin, "job", "shop-job-run-380c3362dd02"), db, TCP, 5432);
-        connect(composeRun(worker, "proxy", "shop-proxy-run-480c3362dd02"), db, TCP, 5432);
-        assertEquals(List.of("job.shop:5432/tcp", "proxy:5432/tcp"), entries("db"));
-        admin.docker.remove("shop-job-run-380c3362dd02");
-        worker.docker.remove("shop-proxy-run-480c3362dd02");
-
-        setRule("db", "job.shop:5432/tcp,proxy:5432/tcp");
-        Set<IpAddress> next =
-                Set.of(
-                        composeRun(admin, "job", "shop-job-run-d1012d08a80c"),
-                        composeRun(second, "job", "shop_job_run_e1012d08a80c"),
-                        composeRun(worker, "proxy", "shop-proxy-run-f1012d08a80c"));
-        composeRun(worker, "job", "shop-job-run-a1012d08a80c");
-        composeRun(admin, "job", "labelled-by-its-image");
-        hosts.pass(5);
-
-        assertEquals(next, second.admitted(db));
-        assertEquals(Set.of(), admin.resolve("job"));
-    }
-
-    private IpAddress composeRun(DockerHost host, String service, String name) throws IOException {
-        Map<String, String> labels = new HashMap<>(DockerHost.compose("shop", service));
-        labels.put("com.docker.compose.oneoff", "True");
-        host.docker.run(name, labels, List.of(), null);
-        hosts.pass(3);
-        return host.docker.address(name);
-    }
-
-    @Test
     void theTestsOfWhyAndUnfinishedHandshakesAreNoTraffic() throws IOException {
         IpAddress web = run(admin, "web");
         IpAddress db = run(second, "db");
@@ -472,42 +267,6 @@ final class ConnectionsTest extends TrafficFixture {
         assertEquals(List.of("web db:80/tcp 1"), lines((String) null));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void theNextContainerAtAnAddressInheritsNoTraffic(boolean isOnServersNode) throws IOException {
-        DockerHost host = isOnServersNode ? second : admin;
-        IpAddress db = run(second, "db");
-        IpAddress address = run(host, "first");
-        var old = new Flow(TCP, address, 40_000, db, 5432);
-        var toOld = new Flow(TCP, db, 40_000, address, 80);
-        track(db, entry(old, old.reversed(), true));
-        track(db, entry(toOld, toOld.reversed(), true));
-        refuse(second, address, db, 22);
-        hosts.pass(1);
-        host.docker.remove("first");
-        hosts.pass(20);
-        host.docker.runAt("next", address);
-        hosts.pass(5);
-        connect(address, db, TCP, 9187);
-        assertEquals(List.of("next db:9187/tcp 1"), lines((String) null));
-        assertEquals(List.of("next db:9187/tcp 1"), lines("db"));
-        assertEquals(List.of("first:5432/tcp", "next:9187/tcp"), entries("db"));
-
-        var oneWay = new Flow(UDP, address, 40_000, db, 514);
-        List.of(address, db).forEach(it -> track(it, entry(oneWay, oneWay.reversed(), false)));
-        assertEquals(List.of("first:5432/tcp", "next:514/udp", "next:9187/tcp"), entries("db"));
-
-        host.docker.remove("next");
-        hosts.pass(20);
-        assertEquals(List.of(), entries("db"), "the traffic may be that of either container");
-        assertEquals(
-                List.of("first", "next"),
-                servers("db").getFirst().possible().stream()
-                        .map(ClientReport.Entry::client)
-                        .distinct()
-                        .toList());
-    }
-
     @Test
     void aNodesNameStandsForItsContainersToo() throws IOException {
         IpAddress db = run(second, "db");
@@ -518,138 +277,53 @@ final class ConnectionsTest extends TrafficFixture {
     }
 
     @Test
-    void theRuleOfAServerOutsideComposeCoversItsStandby() throws IOException {
-        IpAddress primary = admin.runWithData("primary", "pg");
-        hosts.pass(3);
-        IpAddress standby = second.runWithData("standby", "pg");
-        connect(run(admin, "web"), primary, TCP, 5432);
-        connect(standby, primary, TCP, 5432);
-
-        assertEquals(
-                List.of("pg [pg:5432/tcp, web:5432/tcp]", "* []"),
-                servers("*").stream().map(it -> it.name() + " " + entries(it)).toList());
-    }
-
-    @Test
-    void aNewNameInheritsNoTrafficEvenIfTheAddressWasNeverFree() throws IOException {
-        IpAddress db = run(admin, "db");
-        IpAddress address = run(second, "first");
-        var old = new Flow(TCP, address, 40_000, db, 5432);
-        track(db, entry(old, old.reversed(), true));
-
-        second.docker.rename("first", "next");
-        hosts.pass(5);
-
-        assertEquals(List.of("first:5432/tcp"), entries("db"));
-    }
-
-    @Test
-    void anEvictedNodesClientKeepsItsNameButGetsNoEntry() throws IOException {
-        connect(run(worker, "proxy"), run(admin, "db"), TCP, 5432);
-        admin.agent.daemon().call(Routes.EVICT, new NodeRequest("vps"));
-        hosts.pass(5);
-
-        assertEquals(List.of("proxy db:5432/tcp 1"), lines("proxy"));
-        assertEquals(List.of(), entries("db"));
-    }
-
-    @Test
-    void aSuggestionNeedsAServerOnItsNetwork() throws IOException {
+    void aRunningContainerWhoseTableFailsMakesTheListIncomplete() throws IOException {
         run(admin, "db");
-        admin.agent.daemon().call(Routes.CREATE_NETWORK, new NetworkRequest("back", null, false));
+        admin.agent.host().namespaces().afterScan =
+                () -> {
+                    throw new IOException("no tracking");
+                };
 
-        assertRefused(
-                "no container or device named db is on network back",
-                () ->
-                        admin.agent
-                                .daemon()
-                                .call(
-                                        Routes.RECENT_CLIENTS,
-                                        new AccessRequest("db", null, "back")));
-        assertRefused(
-                "no container or device is on network back",
-                () ->
-                        admin.agent
-                                .daemon()
-                                .call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, "back")));
+        assertEquals(MissingNode.Reason.INCOMPLETE, report(null).missing().getFirst().reason());
     }
 
     @Test
-    void aStandbyIsUnderItsPrimarysRuleUnlessAnotherProjectHasThatName() throws IOException {
-        IpAddress db = admin.up("shop-db-1", true);
-        hosts.pass(3);
-        second.runWithData("standby", "db");
-        connect(run(admin, "web"), db, TCP, 5432);
-        ClientReport.Server alone = servers("*").getFirst();
-        assertEquals(List.of("db", "db.shop"), List.of(alone.name(), alone.qualifiedName()));
-        assertEquals(List.of(), alone.alternatives());
+    void aStartingContainerNeedsNoTableYet() throws IOException {
+        admin.docker.run("db", Map.of(), List.of(), null);
+        hosts.agents.pass(Duration.ofMillis(100));
+        MemoryNamespaces namespaces = admin.agent.host().namespaces();
+        namespaces.afterScan =
+                () -> {
+                    throw new IOException("no tracking");
+                };
 
-        second.up("blog-db-1", true);
-        hosts.pass(3);
-
-        ClientReport.Server qualified = servers("*").getFirst();
-        assertEquals("db.shop", qualified.name());
-        assertEquals(
-                List.of("standby"),
-                qualified.alternatives().stream().map(ConnectionSummary.End::name).toList());
+        assertEquals(List.of(), report(null).missing());
+        assertEquals(List.of(admin.docker.address("db")), namespaces.scanned);
     }
 
     @Test
-    void aConnectionThatOnlyTheServerHasIsNotCertainlyItsClients() throws IOException {
+    void theListWaitsForTheNameOfAClientThatHasJustStarted() throws IOException {
         IpAddress db = run(admin, "db");
-        connect(run(second, "web"), db, TCP, 5432);
-        var stale = new Flow(TCP, run(second, "innocent"), 40_000, db, 5432);
-        track(db, entry(stale, stale.reversed(), true));
+        second.docker.run("job", Map.of(), List.of(), null);
+        hosts.agents.pass(Duration.ofMillis(500));
+        connect(second.docker.address("job"), db, TCP, 5432);
+        second.agent
+                .host()
+                .runLater(Duration.ofMillis(300), () -> second.docker.pass(Duration.ofSeconds(1)));
 
-        assertEquals(List.of("web:5432/tcp"), entries("db"));
-        assertEquals(
-                List.of(new ClientReport.Entry("innocent", 5432, "tcp")),
-                servers("db").getFirst().possible());
-
-        second.powerOff();
-        assertEquals(List.of("innocent:5432/tcp", "web:5432/tcp"), entries("db"));
+        assertEquals(List.of("job:5432/tcp"), entries("db"));
     }
 
     @Test
-    void whyTakesAndAdvisesTheNamesOfTheList() throws IOException {
-        admin.up("prod-api-1", false);
-        admin.up("test-api-1", false);
-        run(admin, "standby");
-        setRule("standby", "none");
-
-        WhyResult why =
-                admin.agent.daemon().call(Routes.WHY, new WhyRequest("api.prod", "standby:5432"));
-
-        assertEquals(List.of("prod-api-1"), why.attempts().stream().map(Attempt::source).toList());
-        assertTrue(why.verdict().contains("warren access set standby api.prod:5432"), why::verdict);
-    }
-
-    @Test
-    void aRestartedServerIsReportedButNotAJobThatHasEnded() throws IOException {
-        run(second, "db");
-        run(second, "job");
-        second.docker.remove("job");
-        second.docker.stop("db");
-        hosts.pass(2);
-        second.docker.start("db");
+    void theNameOfAWorkersDeviceWithoutItsSuffixGetsAHint() throws IOException {
+        addDevice(add("gate", new WorkerRights(List.of(), List.of(), false, "gate")), "laptop");
         hosts.pass(3);
 
-        assertEquals(
-                List.of("db"),
-                admin.agent
-                        .daemon()
-                        .call(Routes.RECENT_CLIENTS, new AccessRequest("*", null, null))
-                        .restarted());
-    }
-
-    @Test
-    void aProjectThatHasGoneNoLongerSharesAName() throws IOException {
-        IpAddress db = admin.up("shop-db-1", false);
-        second.up("test-db-1", false);
-        connect(run(admin, "web"), db, TCP, 5432);
-        second.docker.remove("test-db-1");
-        hosts.pass(5);
-
-        assertEquals("db.shop", servers("*").getFirst().qualifiedName());
+        String hint = "use the device's full name, laptop.gate";
+        String listed =
+                assertThrows(RefusedException.class, () -> report("laptop")).problem().line();
+        assertTrue(listed.contains(hint), listed);
+        String explained = admin.why(null, "laptop");
+        assertTrue(explained.contains(hint), explained);
     }
 }

@@ -7,6 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import warren.agent.machine.firewall.FlowGroup;
 import warren.control.AccessRequest;
+import warren.control.ClientReport;
+import warren.control.ConnectionReport;
+import warren.control.ConnectionSummary;
+import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.Routes;
 import warren.linux.conntrack.Flow;
@@ -70,5 +74,43 @@ abstract class TrafficFixture extends AdminAndWorker {
                                 new DeviceRequest(name, null, null, null, false, null))
                         .device()
                         .address());
+    }
+
+    ConnectionReport report(String name) throws IOException {
+        return admin.agent.daemon().call(Routes.CONNECTIONS, new ConnectionsRequest(name));
+    }
+
+    List<String> lines(String name) throws IOException {
+        return lines(report(name).connections());
+    }
+
+    static List<String> lines(List<ConnectionSummary> all) {
+        return all.stream()
+                .map(
+                        it ->
+                                "%s %s:%s %s"
+                                        .formatted(
+                                                it.client().name(),
+                                                it.server().name(),
+                                                it.portText(),
+                                                it.refused() ? "refused" : it.connections()))
+                .toList();
+    }
+
+    List<ClientReport.Server> servers(String name) throws IOException {
+        return admin.agent
+                .daemon()
+                .call(Routes.RECENT_CLIENTS, new AccessRequest(name, null, null))
+                .servers();
+    }
+
+    List<String> entries(String name) throws IOException {
+        return entries(servers(name).getFirst());
+    }
+
+    static List<String> entries(ClientReport.Server server) {
+        return server.entries().stream()
+                .map(it -> it.client() + ":" + it.port() + "/" + it.protocol())
+                .toList();
     }
 }

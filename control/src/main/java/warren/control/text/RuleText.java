@@ -3,6 +3,7 @@ package warren.control.text;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The checks of an access rule that both the commands and the agent make.
@@ -13,6 +14,8 @@ public final class RuleText {
 
     /// Of a network's rule, with a space after each comma.
     public static final int MAX_NETWORK_LENGTH = 700;
+
+    private static final Pattern GENERATED_NAME = Pattern.compile("[a-z]+_[a-z]+[0-9]?");
 
     private RuleText() {}
 
@@ -36,5 +39,11 @@ public final class RuleText {
             }
         }
         return null;
+    }
+
+    /// Whether Docker may have generated the name for a container without `--name`, as it does
+    /// `happy_turing`.
+    public static boolean isGeneratedName(String name) {
+        return GENERATED_NAME.matcher(name).matches();
     }
 }

@@ -53,7 +53,7 @@ final class ConnectionSummaries {
     }
 
     /// The sums saturate, because another node may send any number.
-    private static ConnectionSummary sum(ConnectionSummary first, ConnectionSummary next) {
+    static ConnectionSummary sum(ConnectionSummary first, ConnectionSummary next) {
         long bytes =
                 Objects.requireNonNullElse(first.bytes(), 0L)
                         + Objects.requireNonNullElse(next.bytes(), 0L);

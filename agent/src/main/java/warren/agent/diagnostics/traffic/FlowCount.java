@@ -51,6 +51,15 @@ public record FlowCount(FlowGroup group, Source source, int connections, long by
         return source == Source.REFUSALS;
     }
 
+    /// The end whose table has not listed this traffic; null if both have, or for a refusal.
+    @Nullable IpAddress otherEnd() {
+        return switch (source) {
+            case SERVER -> group.client();
+            case CLIENT -> group.server();
+            case BOTH, REFUSALS -> null;
+        };
+    }
+
     FlowCount from(Source other) {
         return new FlowCount(group, other, connections, bytes);
     }

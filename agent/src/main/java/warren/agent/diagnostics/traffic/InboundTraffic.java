@@ -21,8 +21,8 @@ import warren.net.IpAddress;
 /// Finds the entries that a server's rule needs to admit its recent clients. Not thread-safe.
 ///
 /// @param flows by the address of the server
-/// @param ofFormerClients likewise; see [TrafficSurvey.Result]
-/// @param unconfirmed see [TrafficSurvey#unconfirmed]
+/// @param ofFormerClients likewise
+/// @param unconfirmed see [TrafficSurvey.Result]
 record InboundTraffic(
         AddressNames names,
         Map<IpAddress, List<FlowCount>> flows,
@@ -40,7 +40,7 @@ record InboundTraffic(
         List<FlowCount> toUnnamed = new ArrayList<>();
         for (IpAddress each : containers) {
             boolean hasClients = flows.containsKey(each) || ofFormerClients.containsKey(each);
-            String name = hasClients ? names.subjectName(each) : null;
+            String name = hasClients ? names.forRules().subjectName(each) : null;
             if (name == null) {
                 toUnnamed.addAll(flows.getOrDefault(each, List.of()));
             } else {
@@ -94,7 +94,7 @@ record InboundTraffic(
                         .toList();
         List<String> qualified =
                 containers.stream()
-                        .flatMap(it -> Stream.ofNullable(names.qualified(name, it)))
+                        .flatMap(it -> Stream.ofNullable(names.forRules().qualified(name, it)))
                         .distinct()
                         .toList();
         return new ClientReport.Server(
@@ -104,7 +104,7 @@ record InboundTraffic(
                 ends(containers.stream()),
                 ends(
                         containers.stream()
-                                .flatMap(names::sharingNames)
+                                .flatMap(names.forRules()::sharingNames)
                                 .distinct()
                                 .filter(it -> !found.servers.contains(it))),
                 List.copyOf(found.entries),
@@ -139,7 +139,7 @@ record InboundTraffic(
             String client =
                     servers.contains(flow.client())
                             ? name
-                            : names.ruleName(flow.client(), flow.server());
+                            : names.forRules().ruleName(flow.client(), flow.server());
             if (each.refused()) {
                 refused.add(each);
             } else if (client != null && flow.port() != 0) {
@@ -155,7 +155,8 @@ record InboundTraffic(
         @CanIgnoreReturnValue
         boolean addFormer(FlowCount each) {
             FlowGroup flow = each.group();
-            List<Optional<String>> owners = names.formerRuleNames(flow.client(), flow.server());
+            List<Optional<String>> owners =
+                    names.forRules().formerRuleNames(flow.client(), flow.server());
             List<String> clients =
                     flow.port() == 0
                             ? List.of()

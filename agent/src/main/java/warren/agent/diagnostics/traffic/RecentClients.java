@@ -17,7 +17,6 @@ import warren.agent.membership.map.NetworkMap;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.names.AddressNames;
 import warren.cluster.node.ContainerNetwork;
-import warren.cluster.node.NodeId;
 import warren.cluster.node.OverlayNetwork;
 import warren.control.ClientReport;
 import warren.control.ConnectionSummary;
@@ -36,25 +35,28 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
     ClientReport collect(String name, @Nullable String network) throws RefusedException {
         choice.awaitFirstSync();
         AddressNames names = choice.names().addresses();
-        boolean isAll = name.equals(AppliedRule.DEFAULT);
         ContainerNetwork only = network == null ? null : choice.parse(network);
         List<IpAddress> servers =
-                containersOn(only, isAll ? names.known().all() : names.known().find(name), names);
+                containersOn(
+                        only, isAll(name) ? names.known().all() : names.known().find(name), names);
         if (servers.isEmpty()) {
             throw whyNoServer(name, only, names).refusal();
         }
         return report(name, servers, trafficOf(servers, names));
     }
 
+    private static boolean isAll(String name) {
+        return name.equals(AppliedRule.DEFAULT);
+    }
+
     private ClientReport report(String name, List<IpAddress> servers, TrafficSurvey.Result seen) {
-        boolean isAll = name.equals(AppliedRule.DEFAULT);
         AddressNames names = seen.names();
         var inbound =
                 new InboundTraffic(
                         names,
                         relevant(seen.flows(), names),
                         relevant(seen.ofFormerClients(), names),
-                        survey.unconfirmed(seen.flows(), names.known()));
+                        seen.unconfirmed());
         List<ClientReport.Server> all = new ArrayList<>();
         servers.stream()
                 .collect(
@@ -63,7 +65,7 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
                 .forEach(
                         (title, own) ->
                                 all.addAll(
-                                        isAll
+                                        isAll(name)
                                                 ? inbound.wholeNetwork(title, own)
                                                 : List.of(inbound.server(name, title, own))));
         Set<String> stopped = names.stoppedSince(choice.core().host().nanoTime() - RESTART_NANOS);
@@ -81,14 +83,13 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
 
     private static Diagnosis whyNoServer(
             String name, @Nullable ContainerNetwork only, AddressNames names) {
-        boolean isAll = name.equals(AppliedRule.DEFAULT);
-        if (!isAll && names.known().find(name).isEmpty()) {
+        if (!isAll(name) && names.known().find(name).isEmpty()) {
             return names.known().unknown(name);
         }
         return Diagnosis.of(
                         "no container or device%s is on %s"
                                 .formatted(
-                                        isAll ? "" : " named " + name,
+                                        isAll(name) ? "" : " named " + name,
                                         only == null
                                                 ? "a Warren network"
                                                 : "network " + names.networkOf(only)))
@@ -109,12 +110,16 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
 
     private TrafficSurvey.Result trafficOf(List<IpAddress> servers, AddressNames names) {
         // A device has no table, so its clients' nodes have to be asked.
-        if (servers.stream()
-                .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE)) {
-            return survey.run(survey.allNodes(), null);
-        }
-        Map<NodeId, List<IpAddress>> tables = names.known().byNode(servers);
-        return survey.run(tables.keySet(), tables);
+        boolean hasDevice =
+                servers.stream()
+                        .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE);
+        return survey.run(
+                names.known(),
+                hasDevice
+                        ? survey.fetcher().allNodes()
+                        : List.copyOf(names.known().byNode(servers).keySet()),
+                hasDevice ? null : servers,
+                TrafficSurvey.Check.ALL_CLIENTS);
     }
 
     /// By the address of the server.

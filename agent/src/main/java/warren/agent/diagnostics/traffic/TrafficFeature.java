@@ -10,7 +10,7 @@ import warren.agent.membership.feature.Feature;
 import warren.agent.membership.feature.Registry;
 import warren.agent.naming.access.NetworkChoice;
 import warren.agent.naming.access.RefusedFlows;
-import warren.agent.naming.names.AddressNames;
+import warren.agent.naming.names.KnownAddresses;
 import warren.control.ConnectionReport;
 import warren.control.RefusedException;
 import warren.control.Routes;
@@ -26,7 +26,8 @@ public final class TrafficFeature implements Feature {
     public TrafficFeature(DiagnosticClient client, NetworkChoice choice, RefusedFlows refusals) {
         var reader = new TrafficReader(client, refusals, choice.names()::addresses);
         this.choice = choice;
-        this.survey = new TrafficSurvey(client, reader, choice.names()::addresses);
+        this.survey =
+                new TrafficSurvey(new TrafficFetcher(client, reader), choice.names()::addresses);
         this.pages = new TrafficPages(reader);
     }
 
@@ -46,26 +47,26 @@ public final class TrafficFeature implements Feature {
 
     private ConnectionReport list(@Nullable String name) throws RefusedException {
         choice.awaitFirstSync();
-        AddressNames names = choice.names().addresses();
-        if (name == null) {
-            TrafficSurvey.Result all = survey.run(survey.allNodes(), null);
-            return new ConnectionReport(
-                    ConnectionSummaries.of(all.flows(), all.names()), all.missing());
-        }
-        Set<IpAddress> named = Set.copyOf(names.known().findWithNodes(name));
-        if (named.isEmpty()) {
-            throw names.known().unknown(name).refusal();
+        KnownAddresses known = choice.names().addresses().known();
+        Set<IpAddress> named = name == null ? Set.of() : Set.copyOf(known.findWithNodes(name));
+        if (name != null && named.isEmpty()) {
+            throw known.unknown(name).refusal();
         }
         // A running container's own table has all of its traffic. The other nodes still have to say
         // what they have refused it.
-        boolean hasTables = named.stream().allMatch(names.known()::hasOwnTable);
+        boolean hasTables = name != null && named.stream().allMatch(known::hasOwnTable);
         TrafficSurvey.Result seen =
-                survey.run(survey.allNodes(), hasTables ? names.known().byNode(named) : null);
+                survey.run(
+                        known,
+                        survey.fetcher().allNodes(),
+                        hasTables ? named : null,
+                        TrafficSurvey.Check.REUSED_ADDRESSES);
         List<FlowCount> flows =
                 seen.flows().stream()
                         .filter(
                                 it ->
-                                        named.contains(it.group().client())
+                                        name == null
+                                                || named.contains(it.group().client())
                                                 || named.contains(it.group().server()))
                         .toList();
         return new ConnectionReport(ConnectionSummaries.of(flows, seen.names()), seen.missing());

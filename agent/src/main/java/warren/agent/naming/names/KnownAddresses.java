@@ -23,6 +23,7 @@ import warren.cluster.node.NodeId;
 import warren.control.ConnectionSummary;
 import warren.control.Diagnosis;
 import warren.control.NodeRef;
+import warren.control.text.NameList;
 import warren.control.text.UserText;
 import warren.net.IpAddress;
 
@@ -270,7 +271,28 @@ public final class KnownAddresses {
         Diagnosis hidden = WorkerReports.hidden(name, map, published);
         return hidden != null
                 ? hidden
-                : Diagnosis.of("no running container or device is named " + UserText.shorten(name))
+                : withDeviceNames(
+                                name,
+                                Diagnosis.of(
+                                        "no running container or device is named "
+                                                + UserText.shorten(name)))
                         .fix("list the names and networks", "warren containers");
+    }
+
+    /// Adds a hint if the name is that of a worker's device without its suffix, such as `laptop`
+    /// for `laptop.vps`.
+    public Diagnosis withDeviceNames(String name, Diagnosis unknown) {
+        List<String> devices =
+                map.peers().stream()
+                        .flatMap(it -> Stream.ofNullable(it.record().content().limits()))
+                        .flatMap(it -> Stream.ofNullable(it.devices()))
+                        .map(it -> NamedAddress.ofTitle(name) + "." + it)
+                        .filter(it -> withName(it).findAny().isPresent())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return devices.isEmpty()
+                ? unknown
+                : unknown.fix("use the device's full name, " + NameList.of(devices, 3));
     }
 }

@@ -344,10 +344,6 @@ final class NameTable {
         return at(address).serviceName();
     }
 
-    synchronized @Nullable String projectNameOf(IpAddress address) {
-        return at(address).projectName();
-    }
-
     /// See [ServiceDirectory#serviceOf].
     synchronized @Nullable ServiceId serviceOf(NamedAddress client) {
         NodeNames owner = ownerOf(client.address());

@@ -302,12 +302,6 @@ public final class Names implements AutoCloseable, Feature, ServiceDirectory {
         return directory.table().serviceNameOf(address);
     }
 
-    /// The Compose project of the container with this address; null if its name does not show the
-    /// project.
-    public @Nullable String projectNameOf(IpAddress address) {
-        return directory.table().projectNameOf(address);
-    }
-
     /// Whether the container with this address belongs to a Compose project other than this one.
     public boolean isInOtherProject(IpAddress address, String project) {
         return directory.table().isInOtherProject(address, project);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package warren.agent.machine.host;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,6 +171,11 @@ public final class MemoryHost implements Host {
     @Override
     public void start(String name, Runnable work) {
         network.time().at(nanoTime(), () -> runOrPostpone(work));
+    }
+
+    /// Runs a step of a test while the test waits for an agent.
+    public void runLater(Duration delay, Loop.Task step) {
+        network.time().at(nanoTime() + delay.toNanos(), () -> assertDoesNotThrow(step::run));
     }
 
     /// Simulated threads share one real thread, so a sleeping thread also blocks the thread that
@@ -423,9 +430,11 @@ public final class MemoryHost implements Host {
     }
 
     @Override
-    public void scanConntrack(Container container, Consumer<TrackedFlow> receiver) {
+    public void scanConntrack(Container container, Consumer<TrackedFlow> receiver)
+            throws IOException {
         namespaces.scanned.add(container.address());
         namespaces.conntrack.getOrDefault(container.address(), List.of()).forEach(receiver);
+        namespaces.afterScan.run();
     }
 
     @Override

@@ -40,6 +40,9 @@ public final class MemoryNamespaces {
     /// The containers whose conntrack tables were listed.
     public final List<IpAddress> scanned = new ArrayList<>();
 
+    /// Runs after each listing of a conntrack table, and may make the listing fail.
+    public Loop.Task afterScan = () -> {};
+
     /// The container of each request to reset accepted connections.
     public final List<IpAddress> resets = new ArrayList<>();
 

@@ -147,24 +147,18 @@ record RuleInspector(NetworkMap map, Names names, Admissions admissions, Instant
                             map.name(Objects.requireNonNull(owner)),
                             List.of(names.hiddenTitleOf(source))));
         }
+        if (service == null) {
+            return refusal.denied(name);
+        }
+        String client =
+                Objects.requireNonNullElse(
+                        names.addresses().forRules().ruleName(source, target.address()), name);
         String project = Objects.requireNonNullElse(target.project(), "");
-        if (service != null
-                && project.isEmpty()) { // the plain name would mean every project's service
-            return refusal.denied(
-                    Objects.requireNonNullElse(
-                            names.addresses().ruleName(source, target.address()), service));
-        }
-        if (service == null
-                || !names.hasService(project, service)
-                || !names.isInOtherProject(source, project)) {
-            return refusal.denied(Objects.requireNonNullElse(service, name));
-        }
-        if (isOnWorker) {
-            return refusal.deniedToOtherProject(service, null);
-        }
-        String other = names.projectNameOf(source);
-        return refusal.deniedToOtherProject(
-                service, other == null ? refusal.client() : service + "." + other);
+        return !project.isEmpty()
+                        && names.hasService(project, service)
+                        && names.isInOtherProject(source, project)
+                ? refusal.deniedToOtherProject(service, isOnWorker ? null : client)
+                : refusal.denied(client);
     }
 
     /// Null unless the source is a limited device on this node that may not make the connection.

@@ -299,7 +299,11 @@ public record TargetResolver(LiveMap map, GossipLoop gossip, Names names) {
                         .filter(peer -> !now.carriesTraffic(peer.id()))
                         .map(peer -> peer.record().name())
                         .toList();
-        return Diagnosis.of(UNKNOWN_NAME, "no node or running container named " + wanted)
+        Diagnosis unknown =
+                Diagnosis.of(UNKNOWN_NAME, "no node or running container named " + wanted);
+        return names.addresses()
+                .known()
+                .withDeviceNames(wanted, unknown)
                 .fix(
                         unreachable.isEmpty()
                                 ? "see `warren peers` and `warren containers`, which also lists devices until they expire"
