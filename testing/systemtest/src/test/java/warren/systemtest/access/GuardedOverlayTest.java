@@ -391,6 +391,9 @@ final class GuardedOverlayTest {
             Duration took = Duration.ofNanos(nanosUntilRepaired());
             assertTrue(took.toSeconds() < 20, took::toString);
         }
+        // A flush in the middle of a repair makes the agent take its links down until the next one.
+        a.awaitPing("ca", CB);
+        a.awaitHealthy();
     }
 
     private static long nanosUntilRepaired() {
