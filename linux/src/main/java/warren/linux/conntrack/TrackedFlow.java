@@ -66,66 +66,43 @@ public record TrackedFlow(Flow request, Flow reply, boolean replied, long bytes)
     /// ipv4 2 udp 17 29 src=A dst=B sport=1 dport=2 packets=1 bytes=29 [UNREPLIED] src=B dst=A …
     /// ```
     static @Nullable TrackedFlow parse(String line) {
-        int first = line.indexOf(" src=");
-        int second = line.indexOf(" src=", first + 1);
+        int second = line.lastIndexOf(" src=");
         if (second < 0) {
             return null;
         }
+        String request = line.substring(0, second + 1);
+        String reply = line.substring(second) + " ";
         try {
-            var words = new StringTokenizer(line, " ");
+            var words = new StringTokenizer(request);
             for (int i = 0; i < 3; i++) {
                 String _ = words.nextToken();
             }
             int protocol = Integer.parseInt(words.nextToken());
-            var request = new Direction(line, first, second);
-            var reply = new Direction(line, second, line.length());
             return new TrackedFlow(
-                    request.flow(protocol),
-                    reply.flow(protocol),
-                    !request.isUnreplied
-                            && !line.startsWith("SYN_RECV", first - "SYN_RECV".length()),
-                    request.bytes + reply.bytes);
+                    flow(protocol, request),
+                    flow(protocol, reply),
+                    !request.contains("[UNREPLIED]") && !request.contains(" SYN_RECV "),
+                    Long.parseLong(field(request, " bytes="))
+                            + Long.parseLong(field(reply, " bytes=")));
         } catch (IllegalArgumentException | NoSuchElementException _) {
             return null;
         }
     }
 
-    /// The fields of one direction of a line, read in one pass. A missing number is 0.
-    private static final class Direction {
-        String source = "";
-        String destination = "";
-        int sourcePort;
-        int destinationPort;
-        long bytes;
-        boolean isUnreplied;
+    private static Flow flow(int protocol, String fields) {
+        return new Flow(
+                protocol,
+                IpAddress.parse(field(fields, " src=")),
+                Integer.parseInt(field(fields, fields.contains(" id=") ? " id=" : " sport=")),
+                IpAddress.parse(field(fields, " dst=")),
+                Integer.parseInt(field(fields, " dport=")));
+    }
 
-        /// @param start the index of the space before the first field
-        Direction(String line, int start, int end) {
-            for (int space = start; space < end; ) {
-                int next = line.indexOf(' ', space + 1);
-                next = next < 0 ? end : next;
-                int equals = line.indexOf('=', space, next);
-                int value = equals + 1;
-                switch (line.substring(space + 1, equals < 0 ? next : equals)) {
-                    case "src" -> source = line.substring(value, next);
-                    case "dst" -> destination = line.substring(value, next);
-                    case "sport", "id" -> sourcePort = Integer.parseInt(line, value, next, 10);
-                    case "dport" -> destinationPort = Integer.parseInt(line, value, next, 10);
-                    case "bytes" -> bytes = Long.parseLong(line, value, next, 10);
-                    case "[UNREPLIED]" -> isUnreplied = true;
-                    default -> {}
-                }
-                space = next;
-            }
-        }
-
-        Flow flow(int protocol) {
-            return new Flow(
-                    protocol,
-                    IpAddress.parse(source),
-                    sourcePort,
-                    IpAddress.parse(destination),
-                    destinationPort);
-        }
+    /// "0" if the field is missing.
+    ///
+    /// @param fields ends with a space
+    private static String field(String fields, String name) {
+        int start = fields.indexOf(name) + name.length();
+        return start < name.length() ? "0" : fields.substring(start, fields.indexOf(' ', start));
     }
 }
