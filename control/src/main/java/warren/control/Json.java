@@ -127,10 +127,7 @@ final class Json {
                 yield array;
             }
             case VALUE_STRING -> NODES.stringNode(in.getString());
-            case VALUE_NUMBER_INT ->
-                    in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                            ? NODES.numberNode(in.getBigIntegerValue())
-                            : NODES.numberNode(in.getLongValue());
+            case VALUE_NUMBER_INT -> NODES.numberNode(in.getBigIntegerValue());
             case VALUE_NUMBER_FLOAT -> NODES.numberNode(in.getDoubleValue());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(in.getBooleanValue());
             default -> NODES.nullNode();
