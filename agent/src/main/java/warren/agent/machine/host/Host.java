@@ -62,13 +62,17 @@ public interface Host extends InstantSource {
     default boolean await(BooleanSupplier condition, long pollNanos, long timeoutNanos) {
         long start = nanoTime();
         try {
-            while (!condition.getAsBoolean() && nanoTime() - start < timeoutNanos) {
+            while (!condition.getAsBoolean()) {
+                if (nanoTime() - start >= timeoutNanos) {
+                    return false;
+                }
                 sleep(pollNanos);
             }
+            return true;
         } catch (IOException _) {
             // The thread stays interrupted.
+            return condition.getAsBoolean();
         }
-        return condition.getAsBoolean();
     }
 
     /// Runs work that may block on its own thread.
