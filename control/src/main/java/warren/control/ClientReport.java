@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The recent clients of the servers that `warren access suggest` watches.
 ///
-/// @param missing only nodes that run one of the servers
+/// @param missing only nodes that run one of the servers, or a client at a reused address
 /// @param restarted the servers that have just been restarted or replaced, which erases their
 ///     conntrack tables
 public record ClientReport(List<Server> servers, List<MissingNode> missing, List<String> restarted)

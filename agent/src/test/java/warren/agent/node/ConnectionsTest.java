@@ -3,8 +3,7 @@ package warren.agent.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static warren.agent.node.TextAssertions.assertContains;
 import static warren.agent.node.Workers.assertRefused;
 
 import java.io.IOException;
@@ -27,7 +26,6 @@ import warren.control.ConnectionsRequest;
 import warren.control.DeviceRequest;
 import warren.control.LimitedDeviceRequest;
 import warren.control.MissingNode;
-import warren.control.RefusedException;
 import warren.control.Routes;
 import warren.control.WorkerRights;
 import warren.linux.conntrack.Flow;
@@ -320,10 +318,7 @@ final class ConnectionsTest extends TrafficFixture {
         hosts.pass(3);
 
         String hint = "use the device's full name, laptop.gate";
-        String listed =
-                assertThrows(RefusedException.class, () -> report("laptop")).problem().line();
-        assertTrue(listed.contains(hint), listed);
-        String explained = admin.why(null, "laptop");
-        assertTrue(explained.contains(hint), explained);
+        assertRefused(hint, () -> report("laptop"));
+        assertContains(hint, admin.why(null, "laptop"));
     }
 }

@@ -61,10 +61,7 @@ final class ReusedAddressesTest extends TrafficFixture {
         track(db, entry(toOld, toOld.reversed(), true));
         refuse(second, address, db, 22);
         hosts.pass(1);
-        host.docker.remove("first");
-        hosts.pass(20);
-        host.docker.runAt("next", address);
-        hosts.pass(5);
+        replaceFirstWithNext(host, address);
         connect(address, db, TCP, 9187);
         assertEquals(List.of("next db:9187/tcp 1"), lines((String) null));
         assertEquals(List.of("next db:9187/tcp 1"), lines("db"));
@@ -146,10 +143,7 @@ final class ReusedAddressesTest extends TrafficFixture {
     void aConnectionThatBeginsDuringTheSurveyIsNotThatOfAFormerContainer() throws IOException {
         IpAddress db = run(second, "db");
         IpAddress address = run(admin, "first");
-        admin.docker.remove("first");
-        hosts.pass(20);
-        admin.docker.runAt("next", address);
-        hosts.pass(5);
+        replaceFirstWithNext(admin, address);
         var flow = new Flow(TCP, address, 40_000, db, 5432);
         track(db, entry(flow, flow.reversed(), true));
         second.agent.host().namespaces().afterScan =
@@ -162,10 +156,7 @@ final class ReusedAddressesTest extends TrafficFixture {
     void aReusedAddressOnASilentNodeMakesTheClientsUnknown() throws IOException {
         IpAddress db = run(admin, "db");
         IpAddress address = run(second, "first");
-        second.docker.remove("first");
-        hosts.pass(20);
-        second.docker.runAt("next", address);
-        hosts.pass(5);
+        replaceFirstWithNext(second, address);
         connect(address, db, TCP, 5432);
         second.powerOff();
 
@@ -176,5 +167,13 @@ final class ReusedAddressesTest extends TrafficFixture {
 
         assertEquals(List.of("b"), report.missing().stream().map(MissingNode::name).toList());
         assertEquals(List.of(), entries(report.servers().getFirst()));
+    }
+
+    /// Removes the container `first`, and later runs `next` at its address.
+    private void replaceFirstWithNext(DockerHost host, IpAddress address) throws IOException {
+        host.docker.remove("first");
+        hosts.pass(20);
+        host.docker.runAt("next", address);
+        hosts.pass(5);
     }
 }

@@ -113,13 +113,10 @@ record RecentClients(NetworkChoice choice, TrafficSurvey survey) {
         boolean hasDevice =
                 servers.stream()
                         .anyMatch(it -> names.label(it).kind() == ConnectionSummary.Kind.DEVICE);
-        return survey.run(
-                names.known(),
-                hasDevice
-                        ? survey.fetcher().allNodes()
-                        : List.copyOf(names.known().byNode(servers).keySet()),
-                hasDevice ? null : servers,
-                TrafficSurvey.Check.ALL_CLIENTS);
+        TrafficSurvey.Check check = TrafficSurvey.Check.ALL_CLIENTS;
+        return hasDevice
+                ? survey.ofAllNodes(names.known(), null, check)
+                : survey.ofContainers(names.known(), servers, check);
     }
 
     /// By the address of the server.

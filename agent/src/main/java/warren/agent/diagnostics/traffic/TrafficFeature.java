@@ -56,11 +56,8 @@ public final class TrafficFeature implements Feature {
         // what they have refused it.
         boolean hasTables = name != null && named.stream().allMatch(known::hasOwnTable);
         TrafficSurvey.Result seen =
-                survey.run(
-                        known,
-                        survey.fetcher().allNodes(),
-                        hasTables ? named : null,
-                        TrafficSurvey.Check.REUSED_ADDRESSES);
+                survey.ofAllNodes(
+                        known, hasTables ? named : null, TrafficSurvey.Check.REUSED_ADDRESSES);
         List<FlowCount> flows =
                 seen.flows().stream()
                         .filter(

@@ -3,7 +3,6 @@ package warren.agent.diagnostics.traffic;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +42,7 @@ record TrafficFetcher(DiagnosticClient client, TrafficReader reader) {
 
     private static final int FEW_FLOWS = 40;
 
-    record Answers(List<FlowCount> flows, List<MissingNode> missing) {}
+    record Answers(List<FlowCount> flows, Map<NodeId, MissingNode> missing) {}
 
     /// This node and its peers, except ephemeral nodes that have vanished.
     List<NodeId> allNodes() {
@@ -73,11 +72,12 @@ record TrafficFetcher(DiagnosticClient client, TrafficReader reader) {
                                     ? reader.read(wanted)
                                     : fetch(map.member(it), survey, wanted, total);
                         });
-        List<MissingNode> missing = new ArrayList<>();
+        Map<NodeId, MissingNode> missing = new HashMap<>();
         for (NodeId node : nodes) {
             NodeTraffic answer = answers.get(node);
             if (answer == null || answer.incomplete()) {
-                missing.add(
+                missing.put(
+                        node,
                         new MissingNode(
                                 map.ref(node).name(),
                                 node.toString(),
@@ -86,7 +86,7 @@ record TrafficFetcher(DiagnosticClient client, TrafficReader reader) {
                                         : MissingNode.Reason.INCOMPLETE));
             }
         }
-        missing.sort(Comparator.comparing(MissingNode::name));
+
         return new Answers(merge(map, answers), missing);
     }
 

@@ -3,18 +3,18 @@ package warren.agent.diagnostics.traffic;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import warren.agent.machine.container.Ports;
 import warren.agent.machine.firewall.FlowGroup;
@@ -31,6 +31,9 @@ record TrafficSurvey(TrafficFetcher fetcher, Supplier<AddressNames> addresses) {
     private static final long NAMES_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
 
     private static final long NAMES_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final Comparator<MissingNode> BY_NAME =
+            Comparator.comparing(MissingNode::name).thenComparing(MissingNode::id);
 
     /// Which traffic needs an entry in the tables of both ends.
     enum Check {
@@ -51,32 +54,69 @@ record TrafficSurvey(TrafficFetcher fetcher, Supplier<AddressNames> addresses) {
             Set<FlowGroup> unconfirmed,
             List<MissingNode> missing) {}
 
-    /// Omits the traffic of addresses that change hands meanwhile. The next survey lists it.
+    /// What the table at its other end says about a flow.
+    private enum Verdict {
+        /// The flow counts as that of the containers that have its addresses now.
+        CURRENT,
+        /// The table lacks the flow, although its address has not been reused.
+        UNCONFIRMED,
+        /// The table lacks the flow, and its address has been reused.
+        OF_FORMER_CONTAINER,
+        /// The address has been reused, and its node has not answered.
+        UNDECIDED
+    }
+
+    /// The outcome of reading the tables at the other ends of doubtful flows.
+    ///
+    /// @param oneSided each flow that was not confirmed, with its [FlowCount#otherEnd]
+    /// @param silent the other ends whose nodes have not answered
+    private record Doubts(Map<FlowCount, IpAddress> oneSided, Map<IpAddress, MissingNode> silent) {
+        Verdict verdict(FlowCount flow, Set<IpAddress> reused) {
+            IpAddress end = oneSided.get(flow);
+            if (end == null) {
+                return Verdict.CURRENT;
+            }
+            if (reused.contains(end)) {
+                return silent.containsKey(end) ? Verdict.UNDECIDED : Verdict.OF_FORMER_CONTAINER;
+            }
+            return silent.containsKey(end) ? Verdict.CURRENT : Verdict.UNCONFIRMED;
+        }
+
+        /// @param flow one that is [Verdict#UNDECIDED]
+        MissingNode silentNode(FlowCount flow) {
+            return Objects.requireNonNull(silent.get(oneSided.get(flow)));
+        }
+    }
+
+    /// Asks all nodes.
     ///
     /// @param before the addresses as of now
     /// @param tables the containers whose tables to read; null for all of them
-    Result run(
+    Result ofAllNodes(KnownAddresses before, @Nullable Collection<IpAddress> tables, Check check) {
+        return run(
+                before, fetcher.allNodes(), tables == null ? null : before.byNode(tables), check);
+    }
+
+    /// Asks only the nodes of these containers, which read only these containers' tables.
+    ///
+    /// @param before the addresses as of now
+    Result ofContainers(KnownAddresses before, Collection<IpAddress> containers, Check check) {
+        Map<NodeId, List<IpAddress>> tables = before.byNode(containers);
+        return run(before, List.copyOf(tables.keySet()), tables, check);
+    }
+
+    /// Omits the traffic of addresses that change hands meanwhile. The next survey lists it.
+    private Result run(
             KnownAddresses before,
             List<NodeId> nodes,
-            @Nullable Collection<IpAddress> tables,
+            @Nullable Map<NodeId, List<IpAddress>> tables,
             Check check) {
         long startNanos = fetcher.client().host().nanoTime();
         Set<IpAddress> reused = before.reused();
-        TrafficFetcher.Answers first =
-                fetcher.ask(nodes, tables == null ? null : before.byNode(tables));
+        TrafficFetcher.Answers first = fetcher.ask(nodes, tables);
         List<FlowCount> all =
                 first.flows().stream().filter(it -> it.refused() || it.connections() > 0).toList();
-
-        Map<FlowCount, IpAddress> doubted = new HashMap<>();
-        for (FlowCount each : all) {
-            IpAddress end = each.otherEnd();
-            if (end != null
-                    && (reused.contains(end)
-                            || (check == Check.ALL_CLIENTS && isFromTcpClient(each, before)))) {
-                doubted.put(each, end);
-            }
-        }
-        Map<IpAddress, MissingNode> silent = removeConfirmed(doubted, before, first.missing());
+        Doubts doubts = askOtherEnds(doubtful(all, before, reused, check), before, first.missing());
 
         AddressNames names = namesOfClients(all);
         Set<IpAddress> changed = new HashSet<>(names.known().reused());
@@ -85,28 +125,43 @@ record TrafficSurvey(TrafficFetcher fetcher, Supplier<AddressNames> addresses) {
         List<FlowCount> flows = new ArrayList<>();
         List<FlowCount> ofFormerClients = new ArrayList<>();
         Set<FlowGroup> unconfirmed = new HashSet<>();
-        Map<String, MissingNode> missing = new LinkedHashMap<>();
-        first.missing().forEach(it -> missing.put(it.id(), it));
+        Set<MissingNode> missing = new TreeSet<>(BY_NAME);
+        missing.addAll(first.missing().values());
         for (FlowCount each : all) {
             if (changed.contains(each.group().client())
                     || changed.contains(each.group().server())) {
                 continue;
             }
-            IpAddress end = doubted.get(each);
-            MissingNode node = silent.get(end);
-            if (end == null || !reused.contains(end)) {
-                flows.add(each);
-                if (end != null && node == null) {
+            switch (doubts.verdict(each, reused)) {
+                case CURRENT -> flows.add(each);
+                case UNCONFIRMED -> {
+                    flows.add(each);
                     unconfirmed.add(each.group());
                 }
-            } else if (node != null) {
-                missing.putIfAbsent(node.id(), node);
-            } else if (each.source() == FlowCount.Source.SERVER) {
-                ofFormerClients.add(each);
+                case OF_FORMER_CONTAINER -> {
+                    if (each.source() == FlowCount.Source.SERVER) {
+                        ofFormerClients.add(each);
+                    }
+                }
+                case UNDECIDED -> missing.add(doubts.silentNode(each));
             }
         }
-        return new Result(
-                names, flows, ofFormerClients, unconfirmed, List.copyOf(missing.values()));
+        return new Result(names, flows, ofFormerClients, unconfirmed, List.copyOf(missing));
+    }
+
+    /// The flows that need an entry at their other end, each with its [FlowCount#otherEnd].
+    private static Map<FlowCount, IpAddress> doubtful(
+            List<FlowCount> flows, KnownAddresses known, Set<IpAddress> reused, Check check) {
+        Map<FlowCount, IpAddress> all = new HashMap<>();
+        for (FlowCount each : flows) {
+            IpAddress end = each.otherEnd();
+            if (end != null
+                    && (reused.contains(end)
+                            || (check == Check.ALL_CLIENTS && isFromTcpClient(each, known)))) {
+                all.put(each, end);
+            }
+        }
+        return all;
     }
 
     private static boolean isFromTcpClient(FlowCount flow, KnownAddresses known) {
@@ -115,33 +170,40 @@ record TrafficSurvey(TrafficFetcher fetcher, Supplier<AddressNames> addresses) {
                 && known.hasOwnTable(flow.group().client());
     }
 
-    /// Removes the flows that their other end's table has too. That table is read second, so that
-    /// it also has the connections that began during the survey.
+    /// The tables of the other ends are read second, so that they also have the connections that
+    /// began during the survey.
     ///
-    /// @param doubted each flow with its [FlowCount#otherEnd]
+    /// @param doubtful each flow with its [FlowCount#otherEnd]
     /// @param missing the nodes that have failed once, and are not awaited again
-    /// @return the other ends whose nodes have not answered
-    private Map<IpAddress, MissingNode> removeConfirmed(
-            Map<FlowCount, IpAddress> doubted, KnownAddresses known, List<MissingNode> missing) {
-        Map<NodeId, List<IpAddress>> otherEnds = known.byNode(Set.copyOf(doubted.values()));
-        List<NodeId> nodes = new ArrayList<>(otherEnds.keySet());
-        missing.forEach(it -> nodes.remove(NodeId.parse(it.id())));
-        TrafficFetcher.Answers second = fetcher.ask(nodes, otherEnds);
+    private Doubts askOtherEnds(
+            Map<FlowCount, IpAddress> doubtful,
+            KnownAddresses known,
+            Map<NodeId, MissingNode> missing) {
+        if (doubtful.isEmpty()) {
+            return new Doubts(Map.of(), Map.of());
+        }
+        Map<NodeId, List<IpAddress>> otherEnds = known.byNode(Set.copyOf(doubtful.values()));
+        TrafficFetcher.Answers second =
+                fetcher.ask(
+                        otherEnds.keySet().stream().filter(it -> !missing.containsKey(it)).toList(),
+                        otherEnds);
         Map<FlowGroup, FlowCount.Source> sources = new HashMap<>();
         second.flows().stream()
                 .filter(it -> !it.refused())
                 .forEach(it -> sources.put(it.group(), it.source()));
-        doubted.keySet()
+        Map<FlowCount, IpAddress> oneSided = new HashMap<>(doubtful);
+        oneSided.keySet()
                 .removeIf(it -> sources.getOrDefault(it.group(), it.source()) != it.source());
 
         Map<IpAddress, MissingNode> silent = new HashMap<>();
-        for (MissingNode node :
-                Stream.concat(missing.stream(), second.missing().stream()).toList()) {
-            otherEnds
-                    .getOrDefault(NodeId.parse(node.id()), List.of())
-                    .forEach(it -> silent.put(it, node));
-        }
-        return silent;
+        otherEnds.forEach(
+                (id, ends) -> {
+                    MissingNode node = missing.getOrDefault(id, second.missing().get(id));
+                    if (node != null) {
+                        ends.forEach(it -> silent.put(it, node));
+                    }
+                });
+        return new Doubts(oneSided, silent);
     }
 
     private AddressNames namesOfClients(List<FlowCount> flows) {
