@@ -18,11 +18,11 @@ serve_repository() {
 
 run_installer() { busybox wget -qO- http://127.0.0.1/install.sh | sh; }
 
-node_id() { warren status | grep '^node '; }
+node_id() { warren status | grep '^node ' | tr -s ' '; }
 
 # agent_runs VERSION: it is still the same node, with the same container.
 agent_runs() {
-    warren status | has "^version +$1 "
+    warren status | has "^version +$1( |$)"
     node_id | diff /srv/node -
     warren status | has '^local '
     await is_healthy
@@ -33,7 +33,7 @@ agent_runs_version_of() {
     local version
     version=$(dpkg-deb --field "$1" Version)
     agent_runs "${version%%-*}"
-    warren status --verbose | has "^commit +${version##*.g}"
+    warren status --json | has "\"commit\" *: *\"${version##*.g}"
 }
 
 upgrade_from_repository() {
